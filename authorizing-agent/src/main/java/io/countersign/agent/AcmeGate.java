@@ -124,9 +124,8 @@ record AcmeGate(ApprovalPolicy inner, Validator validator) implements ApprovalPo
             .ring()
             .policy()
             .machine(agent.name())
-            .map(
-                machine ->
-                    machine.rules().stream().anyMatch(rule -> rule.allowsKey(RingRecord.SWA)))
+            .map(machine ->
+                machine.rules().stream().anyMatch(rule -> rule.allowsKey(RingRecord.SWA)))
             .orElse(true);
   }
 
@@ -151,11 +150,10 @@ record AcmeGate(ApprovalPolicy inner, Validator validator) implements ApprovalPo
                   isPlain(TbsCrl.of(content), terms.algorithmId(), verified.now()),
                   "the CRL of an ACME key must be current and complete, with no extensions but number, key identifier and reasons")
               .or(() -> otherAlgorithm)
-              .or(
-                  () ->
-                      unless(
-                          administrator || content.length() <= MAX_CRL_BYTES,
-                          "a CRL above 4 MiB needs a requester of the admin key"));
+              .or(() ->
+                  unless(
+                      administrator || content.length() <= MAX_CRL_BYTES,
+                      "a CRL above 4 MiB needs a requester of the admin key"));
       case BATCH ->
           unless(
               Mandate.of(verified.signed(), content).entries().stream()
@@ -193,11 +191,9 @@ record AcmeGate(ApprovalPolicy inner, Validator validator) implements ApprovalPo
                 && number.getValue().compareTo(BigInteger.valueOf(now.toEpochMilli())) <= 0
                 && !crl.fields().getThisUpdate().getDate().toInstant().isAfter(latest));
     Set<BigInteger> serials = new HashSet<>();
-    crl.forEachEntry(
-        entry ->
-            plain.compareAndSet(
-                true,
-                serials.add(entry.getUserCertificate().getValue()) && isPlain(entry, latest)));
+    crl.forEachEntry(entry ->
+        plain.compareAndSet(
+            true, serials.add(entry.getUserCertificate().getValue()) && isPlain(entry, latest)));
     return plain.get();
   }
 

@@ -210,13 +210,10 @@ public final class AgentNode {
             setup.outbox());
     InboundBudget inbound = new InboundBudget(InboundGate.MAX_BYTES);
     Behavior<Message> node =
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(
-                    timers ->
-                        new AgentNode(
-                                context, setup, hosted, endpoint, inbound, validator, kept, builds)
-                            .start(timers)));
+        Behaviors.setup(context ->
+            Behaviors.withTimers(timers ->
+                new AgentNode(context, setup, hosted, endpoint, inbound, validator, kept, builds)
+                    .start(timers)));
     return InboundGate.create(inbound, node);
   }
 

@@ -109,10 +109,9 @@ public record AgentSetup(
     Ring.Party self =
         ring.party(name)
             .filter(party -> party.role() == Role.AGENTS)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "ring " + ring.name() + " has no approvers' node " + name));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "ring " + ring.name() + " has no approvers' node " + name));
     check(
         self.serial().equals(identity.publicKey().serial()),
         "the identity key of "

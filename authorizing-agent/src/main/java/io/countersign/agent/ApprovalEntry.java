@@ -54,15 +54,13 @@ record ApprovalEntry(
     }
     return entry
         .request()
-        .map(
-            request ->
-                new ApprovalEntry(
-                    Octets.ofHex(request),
-                    entry.text("agent"),
-                    new CachedApproval(entry.text("approval"), entry.number("expires")),
-                    entry.has("rules")
-                        ? Optional.of(
-                            new HourlyCount.Use(documents(entry), entry.number("counted")))
-                        : Optional.empty()));
+        .map(request ->
+            new ApprovalEntry(
+                Octets.ofHex(request),
+                entry.text("agent"),
+                new CachedApproval(entry.text("approval"), entry.number("expires")),
+                entry.has("rules")
+                    ? Optional.of(new HourlyCount.Use(documents(entry), entry.number("counted")))
+                    : Optional.empty()));
   }
 }

@@ -118,12 +118,11 @@ public final class ApprovalHistory implements Consumer<LogRecord>, LogMemory {
     long now = clock.instant().getEpochSecond();
     approvalsOf(agent.name())
         .asMap()
-        .forEach(
-            (request, known) -> {
-              if (known.approval().expires() >= now && matches(ring, agent, known.approval())) {
-                good.put(request, known.approval());
-              }
-            });
+        .forEach((request, known) -> {
+          if (known.approval().expires() >= now && matches(ring, agent, known.approval())) {
+            good.put(request, known.approval());
+          }
+        });
     Map<Octets, HourlyCount.Use> uses = new HashMap<>();
     usesOf(agent.name()).asMap().forEach((id, known) -> uses.put(id, known.use()));
     return AgentMemory.of(good).withCounted(new HourlyCount(uses));

@@ -43,11 +43,10 @@ final class CardAnswers {
     return CardAgreement.of(card)
         .filter(key -> verified.asks(card.name(), key))
         .map(key -> OffersAtCard.answer(verified, signed.id(), card.name(), key))
-        .orElseThrow(
-            () ->
-                new EvidenceException(
-                    NO_PART,
-                    "the card of %s has no part in the lock of %s".formatted(card.name(), device)));
+        .orElseThrow(() ->
+            new EvidenceException(
+                NO_PART,
+                "the card of %s has no part in the lock of %s".formatted(card.name(), device)));
   }
 
   /**

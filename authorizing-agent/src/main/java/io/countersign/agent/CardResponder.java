@@ -65,15 +65,13 @@ final class CardResponder {
     ApproverCard card =
         hosted.stream()
             .map(HostedAgent::card)
-            .filter(
-                one ->
-                    one.name().equals(ask.agent())
-                        && ask.request().length() == AgentNode.REQUEST_ID_BYTES)
+            .filter(one ->
+                one.name().equals(ask.agent())
+                    && ask.request().length() == AgentNode.REQUEST_ID_BYTES)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new WireException(
-                        "wire:payload", "malformed request id, or no such card on this node"));
+            .orElseThrow(() ->
+                new WireException(
+                    "wire:payload", "malformed request id, or no such card on this node"));
     if (answering.size() < ANSWERS_AT_ONCE && answering.add(List.of(ask.request(), ask.agent()))) {
       Ring ring = setup.ring().snapshot();
       context.pipeToSelf(
@@ -124,12 +122,11 @@ final class CardResponder {
     context.pipeToSelf(
         signers
             .run(() -> CardAnswers.rehearse(setup.ring(), card.get(), question))
-            .exceptionally(
-                failure ->
-                    question.unproved(
-                        FAILED,
-                        String.valueOf(
-                            Objects.requireNonNullElse(failure.getCause(), failure).getMessage())))
+            .exceptionally(failure ->
+                question.unproved(
+                    FAILED,
+                    String.valueOf(
+                        Objects.requireNonNullElse(failure.getCause(), failure).getMessage())))
             .thenCompose(answer -> log.submit(List.of(entry)).thenApply(written -> answer))
             .whenComplete((answer, failure) -> rehearsing.set(false)),
         (answer, failure) ->

@@ -58,18 +58,17 @@ final class HaltedAgentNode {
   /** Returns the behavior; {@code onStop} releases the node's resources. */
   Behavior<Message> start(Function<PostStop, Behavior<Message>> onStop) {
     context.getLog().error("{} approves nothing: {}", setup.name(), halted.reason());
-    return Behaviors.withTimers(
-        timers -> {
-          timers.startTimerWithFixedDelay(Flush.REFUSALS, HaltedState.RETRY_INTERVAL);
-          return Behaviors.receive(Message.class)
-              .onMessage(FromWire.class, this::onWire)
-              .onMessage(Flush.class, tick -> onTick())
-              .onMessage(LogLost.class, this::onLogLost)
-              .onMessage(Recorded.class, recorded -> onRecorded())
-              .onSignal(PostStop.class, onStop)
-              .onAnyMessage(message -> Behaviors.same())
-              .build();
-        });
+    return Behaviors.withTimers(timers -> {
+      timers.startTimerWithFixedDelay(Flush.REFUSALS, HaltedState.RETRY_INTERVAL);
+      return Behaviors.receive(Message.class)
+          .onMessage(FromWire.class, this::onWire)
+          .onMessage(Flush.class, tick -> onTick())
+          .onMessage(LogLost.class, this::onLogLost)
+          .onMessage(Recorded.class, recorded -> onRecorded())
+          .onSignal(PostStop.class, onStop)
+          .onAnyMessage(message -> Behaviors.same())
+          .build();
+    });
   }
 
   private Behavior<Message> onWire(FromWire wire) {
@@ -98,11 +97,10 @@ final class HaltedAgentNode {
   }
 
   private Behavior<Message> onTick() {
-    halted.retry(
-        entry ->
-            context.pipeToSelf(
-                log.submit(List.of(entry)),
-                (written, failure) -> failure == null ? new Recorded() : new LogLost(failure)));
+    halted.retry(entry ->
+        context.pipeToSelf(
+            log.submit(List.of(entry)),
+            (written, failure) -> failure == null ? new Recorded() : new LogLost(failure)));
     return Behaviors.same();
   }
 

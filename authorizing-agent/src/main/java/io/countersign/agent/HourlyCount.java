@@ -54,13 +54,12 @@ record HourlyCount(Map<Octets, Use> uses) {
     List<Use> newestFirst =
         recent.values().stream().sorted(Comparator.comparingLong(Use::issued).reversed()).toList();
     Map<String, Integer> documents = new HashMap<>();
-    charges.forEach(
-        (rule, count) -> {
-          if (rule.perHour() > 0) {
-            requireRoom(rule, rules.indexOf(rule) + 1, count, newestFirst);
-            documents.put(rule.scope(), count);
-          }
-        });
+    charges.forEach((rule, count) -> {
+      if (rule.perHour() > 0) {
+        requireRoom(rule, rules.indexOf(rule) + 1, count, newestFirst);
+        documents.put(rule.scope(), count);
+      }
+    });
     recent.put(id, new Use(documents, now.getEpochSecond()));
     return new HourlyCount(recent);
   }

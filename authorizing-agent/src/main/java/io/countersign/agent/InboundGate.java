@@ -18,22 +18,21 @@ final class InboundGate {
 
   /** Returns an actor that spawns the node, forwards admitted envelopes and fails when it does. */
   static Behavior<SealedEnvelope> create(InboundBudget budget, Behavior<AgentNode.Message> node) {
-    return Behaviors.setup(
-        context -> {
-          ActorRef<AgentNode.Message> child = context.spawn(node, "node");
-          context.watch(child);
-          return Behaviors.receive(SealedEnvelope.class)
-              .onMessage(
-                  SealedEnvelope.class,
-                  envelope -> {
-                    if (budget.admit(envelope)) {
-                      child.tell(new AgentNode.FromWire(envelope, () -> budget.release(envelope)));
-                    }
-                    return Behaviors.same();
-                  })
-              .onSignal(ChildFailed.class, InboundGate::fail)
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      ActorRef<AgentNode.Message> child = context.spawn(node, "node");
+      context.watch(child);
+      return Behaviors.receive(SealedEnvelope.class)
+          .onMessage(
+              SealedEnvelope.class,
+              envelope -> {
+                if (budget.admit(envelope)) {
+                  child.tell(new AgentNode.FromWire(envelope, () -> budget.release(envelope)));
+                }
+                return Behaviors.same();
+              })
+          .onSignal(ChildFailed.class, InboundGate::fail)
+          .build();
+    });
   }
 
   private static Behavior<SealedEnvelope> fail(ChildFailed failed) {

@@ -65,10 +65,9 @@ final class RequestCheck {
                 () -> new IllegalArgumentException(agent + " is no agent of ring " + ring.name()));
     this.device =
         ring.party(this.agent.device())
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "ring " + ring.name() + " lacks device " + this.agent.device()));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "ring " + ring.name() + " lacks device " + this.agent.device()));
   }
 
   /**
@@ -316,10 +315,9 @@ final class RequestCheck {
   private Ring.KeySet key(SigningRequest request) {
     Ring.KeySet key =
         ring.key(request.key())
-            .orElseThrow(
-                () ->
-                    new EvidenceException(
-                        "request:key", "ring " + ring.name() + " has no key " + request.key()));
+            .orElseThrow(() ->
+                new EvidenceException(
+                    "request:key", "ring " + ring.name() + " has no key " + request.key()));
     check(!key.deleted(), "request:key", "key " + key.name() + " was deleted");
     return key;
   }
@@ -340,10 +338,9 @@ final class RequestCheck {
         agent.name() + " may not approve for key " + key.name());
     boolean allowed =
         key.algorithms().entrySet().stream()
-            .filter(
-                mode ->
-                    request.mode().equals(SigningRequest.MODE_ANY)
-                        || request.mode().equals(mode.getKey()))
+            .filter(mode ->
+                request.mode().equals(SigningRequest.MODE_ANY)
+                    || request.mode().equals(mode.getKey()))
             .anyMatch(mode -> mode.getValue().contains(request.alg()));
     check(
         allowed,

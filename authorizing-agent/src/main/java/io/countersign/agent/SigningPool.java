@@ -59,18 +59,16 @@ final class SigningPool implements AutoCloseable {
    */
   CompletionStage<String> sign(ApproverCard card, Ring.Agent agent, Effect.SignWithCard sign) {
     Jws.Signer signer = bytes -> signAndVerify(card, agent, bytes);
-    return run(
-        () ->
-            sign.after()
-                .map(
-                    after ->
-                        ApprovalV2.of(sign.approval(), AgentKind.MACHINE, after, Via.NONE)
-                            .withComment(sign.comment()))
-                .map(payload -> sign.seen().map(payload::withSeen).orElse(payload))
-                .map(payload -> payload.sign(agent.serial(), signer))
-                .orElseGet(() -> SignedApproval.sign(sign.approval(), agent.serial(), signer))
-                .jws()
-                .text());
+    return run(() ->
+        sign.after()
+            .map(after ->
+                ApprovalV2.of(sign.approval(), AgentKind.MACHINE, after, Via.NONE)
+                    .withComment(sign.comment()))
+            .map(payload -> sign.seen().map(payload::withSeen).orElse(payload))
+            .map(payload -> payload.sign(agent.serial(), signer))
+            .orElseGet(() -> SignedApproval.sign(sign.approval(), agent.serial(), signer))
+            .jws()
+            .text());
   }
 
   /** Runs an operation of a card. The result fails if the card fails or the queue is full. */

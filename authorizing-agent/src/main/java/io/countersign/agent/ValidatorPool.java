@@ -41,10 +41,9 @@ final class ValidatorPool implements AutoCloseable {
   /** Returns a stage that fails only if the audit log does. */
   CompletionStage<AgentProtocol> answer(AgentProtocol.AskValidator ask) {
     return find(ask)
-        .thenApply(
-            found ->
-                new AgentProtocol.ValidatorAnswered(
-                    ask.id(), found.statement(), found.error(), found.detail()));
+        .thenApply(found ->
+            new AgentProtocol.ValidatorAnswered(
+                ask.id(), found.statement(), found.error(), found.detail()));
   }
 
   private CompletionStage<Finding> find(AgentProtocol.AskValidator ask) {
@@ -58,12 +57,11 @@ final class ValidatorPool implements AutoCloseable {
     return CompletableFuture.supplyAsync(
             () -> validator.answer(terms.get(), ask.question()), threads)
         .exceptionally(failure -> Finding.failed(Validator.UNAVAILABLE, Printable.cause(failure)))
-        .thenCompose(
-            found ->
-                found.logged().isEmpty()
-                    ? CompletableFuture.completedFuture(found)
-                    : log.submit(List.of(LogEntry.of("acme-validated", found.logged())))
-                        .thenApply(written -> found))
+        .thenCompose(found ->
+            found.logged().isEmpty()
+                ? CompletableFuture.completedFuture(found)
+                : log.submit(List.of(LogEntry.of("acme-validated", found.logged())))
+                    .thenApply(written -> found))
         .whenComplete((found, failure) -> places.release());
   }
 

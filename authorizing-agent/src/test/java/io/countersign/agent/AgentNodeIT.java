@@ -205,12 +205,11 @@ class AgentNodeIT {
     restart();
     assertThat(fixture.replayed())
         .singleElement()
-        .satisfies(
-            entry -> {
-              assertThat(entry.kind()).isEqualTo("refused");
-              assertThat(entry.request()).contains(request.id().hex());
-              assertThat(entry.text("check")).isEqualTo("request:content");
-            });
+        .satisfies(entry -> {
+          assertThat(entry.kind()).isEqualTo("refused");
+          assertThat(entry.request()).contains(request.id().hex());
+          assertThat(entry.text("check")).isEqualTo("request:content");
+        });
   }
 
   @Test

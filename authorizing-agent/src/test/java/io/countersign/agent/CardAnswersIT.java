@@ -142,11 +142,10 @@ class CardAnswersIT {
             entry("", "is down"));
 
     try (PageScript page = new PageScript(RING, RECORDS)) {
-      reasons.forEach(
-          (offer, reason) -> {
-            assertThat(answers(ADA, Map.of(DEVICE, offer))).as(reason).isEmpty();
-            assertNoAnswer(inPage(page, ADA, "document", DEVICE, offer), reason);
-          });
+      reasons.forEach((offer, reason) -> {
+        assertThat(answers(ADA, Map.of(DEVICE, offer))).as(reason).isEmpty();
+        assertNoAnswer(inPage(page, ADA, "document", DEVICE, offer), reason);
+      });
       assertNoAnswer(inPage(page, ADA, "document", "device-2", OFFER.text()), "not signed with");
       assertNoAnswer(inPage(page, ADA, "grant", DEVICE, OFFER.text()), "unlock:request");
       assertNoAnswer(

@@ -715,10 +715,9 @@ class DelegationServiceIT {
               false,
               List.of(RingRecord.SWA, TestRing.MAIN)));
     }
-    return change.policy(
-        p ->
-            p.with(new AccessPolicy.Person(card.name(), "", "", jws))
-                .delegations(all -> all.enrolled(card)));
+    return change.policy(p ->
+        p.with(new AccessPolicy.Person(card.name(), "", "", jws))
+            .delegations(all -> all.enrolled(card)));
   }
 
   private String delegate(int need, int count) {

@@ -36,11 +36,10 @@ class ExpiringMapTest {
   void visitsAValueOnlyToAddAndRemoveIt() {
     AtomicInteger visits = new AtomicInteger();
     ExpiringMap<Long, Long> map =
-        new ExpiringMap<>(
-            expires -> {
-              visits.incrementAndGet();
-              return expires;
-            });
+        new ExpiringMap<>(expires -> {
+          visits.incrementAndGet();
+          return expires;
+        });
     for (long now = 0; now < 3_000; now++) {
       map.put(now, now + 86_400);
       map.trim(1_000, now);

@@ -95,11 +95,10 @@ class ExtensionPointsIT {
   void aCustomCardAndPolicyGiveAnApprovalThatADeviceAccepts() throws Exception {
     List<ApprovalPolicy.VerifiedRequest> seen = new CopyOnWriteArrayList<>();
     ActorRef<SealedEnvelope> node =
-        start(
-            verified -> {
-              seen.add(verified);
-              return new ApprovalPolicy.Approve();
-            });
+        start(verified -> {
+          seen.add(verified);
+          return new ApprovalPolicy.Approve();
+        });
     SignedRequest request = Asking.request(1);
 
     node.tell(fixture.seal(ask(Asking.request(2), new byte[] {1})));
@@ -120,16 +119,15 @@ class ExtensionPointsIT {
     SignedRequest deferred = Asking.request(1);
     SignedRequest refused = Asking.request(2);
     ActorRef<SealedEnvelope> node =
-        start(
-            verified -> {
-              if (verified.signed().id().equals(deferred.id())) {
-                return new ApprovalPolicy.Defer();
-              }
-              if (verified.signed().id().equals(refused.id())) {
-                return new ApprovalPolicy.Refuse("not a release", true);
-              }
-              throw new IllegalStateException("a bug in the policy");
-            });
+        start(verified -> {
+          if (verified.signed().id().equals(deferred.id())) {
+            return new ApprovalPolicy.Defer();
+          }
+          if (verified.signed().id().equals(refused.id())) {
+            return new ApprovalPolicy.Refuse("not a release", true);
+          }
+          throw new IllegalStateException("a bug in the policy");
+        });
 
     node.tell(fixture.seal(ask(deferred)));
     node.tell(fixture.seal(ask(Asking.request(3))));

@@ -15,9 +15,8 @@ final class Keys {
   static Ring withAgent(String name, UnaryOperator<AgentEntry> change) {
     RingForge forge = new RingForge(Asking.RING);
     return forge.open(
-        forge.withAgents(
-            agents ->
-                agents.stream().map(a -> a.name().equals(name) ? change.apply(a) : a).toList()));
+        forge.withAgents(agents ->
+            agents.stream().map(a -> a.name().equals(name) ? change.apply(a) : a).toList()));
   }
 
   static AgentEntry revoked(AgentEntry a) {

@@ -120,10 +120,9 @@ public final class Admission {
     for (String text : texts) {
       Ring.Party device =
           ring.party(SignedApproval.again(text).approval().device())
-              .orElseThrow(
-                  () ->
-                      new EvidenceException(
-                          "approval:device", "names a device that is not in this ring"));
+              .orElseThrow(() ->
+                  new EvidenceException(
+                      "approval:device", "names a device that is not in this ring"));
       SignedApproval signed = SignedApproval.verified(text, request, ring, device, now);
       Decisions.requireNotAhead(signed, now);
       String agent = signed.approval().agent();

@@ -92,19 +92,17 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
    */
   public static Behavior<CoordinatorCommand> create(
       CoordinatorSetup setup, ApprovalListener listener) {
-    return Behaviors.<Message>setup(
-            context ->
-                Behaviors.withTimers(timers -> new Coordinator(context, timers, setup, listener)))
+    return Behaviors.<Message>setup(context ->
+            Behaviors.withTimers(timers -> new Coordinator(context, timers, setup, listener)))
         .narrow();
   }
 
   /** Creates an actor that forwards incoming {@link SealedEnvelope}s to a coordinator. */
   public static Behavior<SealedEnvelope> mailbox(ActorRef<CoordinatorCommand> coordinator) {
-    return Behaviors.receiveMessage(
-        envelope -> {
-          coordinator.tell(new CoordinatorCommand.FromNetwork(envelope));
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(envelope -> {
+      coordinator.tell(new CoordinatorCommand.FromNetwork(envelope));
+      return Behaviors.same();
+    });
   }
 
   @Override
@@ -140,10 +138,9 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         .onMessage(InternalMessage.Supervision.class, this::onSupervision)
         .onMessage(InternalMessage.HealthChanged.class, m -> wakeAll())
         .onMessage(InternalMessage.LogLost.class, m -> halt(m.cause(), List.of()))
-        .onAnyMessage(
-            m -> {
-              throw new IllegalStateException("no handler for " + m.getClass());
-            })
+        .onAnyMessage(m -> {
+          throw new IllegalStateException("no handler for " + m.getClass());
+        })
         .build();
   }
 

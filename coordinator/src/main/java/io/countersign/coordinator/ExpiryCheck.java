@@ -60,12 +60,11 @@ final class ExpiryCheck {
         key.record().devices().stream()
             .filter(device -> !ring.revokes(device.name()))
             .map(device -> Quorum.of(ring, request, device.name()))
-            .filter(
-                quorum ->
-                    quorum.entitled().stream()
-                            .filter(agent -> !ring.revokes(agent) && counts.test(agent))
-                            .count()
-                        >= quorum.need())
+            .filter(quorum ->
+                quorum.entitled().stream()
+                        .filter(agent -> !ring.revokes(agent) && counts.test(agent))
+                        .count()
+                    >= quorum.need())
             .count();
     return devices >= key.record().threshold();
   }

@@ -114,10 +114,9 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
         .onMessage(InternalMessage.FromChannel.class, m -> this)
         .onMessage(InternalMessage.Supervision.class, m -> this)
         .onMessage(InternalMessage.HealthChanged.class, m -> this)
-        .onAnyMessage(
-            m -> {
-              throw new IllegalStateException("no handler for " + m.getClass());
-            })
+        .onAnyMessage(m -> {
+          throw new IllegalStateException("no handler for " + m.getClass());
+        })
         .build();
   }
 
@@ -156,15 +155,14 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
    */
   private Behavior<Message> onTry() {
     remains.stopActing().run();
-    halt.retry(
-        entry ->
-            getContext()
-                .pipeToSelf(
-                    log.submit(List.of(entry)),
-                    (records, failure) ->
-                        failure == null
-                            ? InternalMessage.Retry.SUCCEEDED
-                            : new InternalMessage.LogLost(failure)));
+    halt.retry(entry ->
+        getContext()
+            .pipeToSelf(
+                log.submit(List.of(entry)),
+                (records, failure) ->
+                    failure == null
+                        ? InternalMessage.Retry.SUCCEEDED
+                        : new InternalMessage.LogLost(failure)));
     return this;
   }
 

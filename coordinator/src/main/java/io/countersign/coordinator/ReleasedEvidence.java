@@ -27,9 +27,8 @@ public record ReleasedEvidence(EvidenceFile file, long ringRecord) {
       texts.add(
           records
               .text(number)
-              .orElseThrow(
-                  () ->
-                      new IllegalStateException("configuration record " + number + " is missing")));
+              .orElseThrow(() ->
+                  new IllegalStateException("configuration record " + number + " is missing")));
     }
     return file.withRecords(texts);
   }

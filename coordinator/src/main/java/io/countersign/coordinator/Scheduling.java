@@ -27,19 +27,16 @@ public record Scheduling(
     priorities = Map.copyOf(priorities);
     voteDeadlines = Map.copyOf(voteDeadlines);
     near = Set.copyOf(near);
-    priorities.forEach(
-        (key, priority) -> {
-          if (priority < 0 || priority > MOST) {
-            throw new IllegalArgumentException(
-                "the priority of key " + key + " must be 0 to " + MOST + ", got " + priority);
-          }
-        });
-    voteDeadlines.forEach(
-        (key, deadline) -> {
-          if (deadline.isNegative() || deadline.isZero()) {
-            throw new IllegalArgumentException(
-                "the vote deadline of key " + key + " is " + deadline);
-          }
-        });
+    priorities.forEach((key, priority) -> {
+      if (priority < 0 || priority > MOST) {
+        throw new IllegalArgumentException(
+            "the priority of key " + key + " must be 0 to " + MOST + ", got " + priority);
+      }
+    });
+    voteDeadlines.forEach((key, deadline) -> {
+      if (deadline.isNegative() || deadline.isZero()) {
+        throw new IllegalArgumentException("the vote deadline of key " + key + " is " + deadline);
+      }
+    });
   }
 }

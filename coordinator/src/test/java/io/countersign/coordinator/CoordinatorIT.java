@@ -116,18 +116,17 @@ class CoordinatorIT {
     restartWithout(PatientLimits.DEFAULT.withVoteDeadline(Duration.ofSeconds(2)));
     ConcurrentLinkedQueue<String> asked = new ConcurrentLinkedQueue<>();
     ConcurrentLinkedQueue<Integer> attempts = new ConcurrentLinkedQueue<>();
-    net.watch(
-        message -> {
-          if (message instanceof AgentProtocol.AskApproval ask) {
-            asked.add(ask.agent());
-          }
-          if (message instanceof DeviceProtocol.Prepare prepare) {
-            if (attempts.isEmpty()) {
-              prepare.plan().signers().stream().limit(2).forEach(i -> net.kill("device-" + i));
-            }
-            attempts.add(prepare.plan().attempt());
-          }
-        });
+    net.watch(message -> {
+      if (message instanceof AgentProtocol.AskApproval ask) {
+        asked.add(ask.agent());
+      }
+      if (message instanceof DeviceProtocol.Prepare prepare) {
+        if (attempts.isEmpty()) {
+          prepare.plan().signers().stream().limit(2).forEach(i -> net.kill("device-" + i));
+        }
+        attempts.add(prepare.plan().attempt());
+      }
+    });
 
     RequestView view = coordinator.found(submit("parallel"), TIMEOUT).view();
 
@@ -188,11 +187,10 @@ class CoordinatorIT {
     }
 
     assertThat(views)
-        .allSatisfy(
-            view -> {
-              assertThat(view.state()).isEqualTo("signed");
-              assertThat(view.signers()).doesNotContain("device-3");
-            });
+        .allSatisfy(view -> {
+          assertThat(view.state()).isEqualTo("signed");
+          assertThat(view.signers()).doesNotContain("device-3");
+        });
   }
 
   @Test
@@ -299,10 +297,9 @@ class CoordinatorIT {
     }
     List<CompletionStage<CoordinatorCommand.Reply>> accepted =
         requests.stream()
-            .map(
-                r ->
-                    coordinator.ask(
-                        replyTo -> new CoordinatorCommand.Submit(r, Octets.of(DOCUMENT), replyTo)))
+            .map(r ->
+                coordinator.ask(
+                    replyTo -> new CoordinatorCommand.Submit(r, Octets.of(DOCUMENT), replyTo)))
             .toList();
     accepted.forEach(TestCoordinator::await);
 
@@ -327,10 +324,8 @@ class CoordinatorIT {
       for (int i = 0; i < 20; i++) {
         requests.add(request("parallel"));
       }
-      requests.forEach(
-          r ->
-              assertThat(small.submit(r, DOCUMENT))
-                  .isInstanceOf(CoordinatorCommand.Accepted.class));
+      requests.forEach(r ->
+          assertThat(small.submit(r, DOCUMENT)).isInstanceOf(CoordinatorCommand.Accepted.class));
 
       assertThat(requests)
           .allSatisfy(

@@ -123,12 +123,11 @@ class CoordinatorLogIT {
     SignedRequest request = request();
     try (TestCoordinator coordinator = start()) {
       coordinator.submit(request, DOCUMENT);
-      net.watch(
-          message -> {
-            if (message instanceof DeviceProtocol.Prepare) {
-              prepared.add(message);
-            }
-          });
+      net.watch(message -> {
+        if (message instanceof DeviceProtocol.Prepare) {
+          prepared.add(message);
+        }
+      });
       log.hold();
       net.agentsSilent(false);
       log.awaitHeld();
@@ -147,12 +146,11 @@ class CoordinatorLogIT {
     TestCoordinator first = start();
     assertThat(first.status().open()).isZero();
     log.breakDown(true);
-    net.watch(
-        message -> {
-          if (!(message instanceof DeviceProtocol.Probe)) {
-            asked.add(message);
-          }
-        });
+    net.watch(message -> {
+      if (!(message instanceof DeviceProtocol.Probe)) {
+        asked.add(message);
+      }
+    });
 
     assertThat(first.submit(request, DOCUMENT))
         .isInstanceOfSatisfying(
@@ -181,13 +179,11 @@ class CoordinatorLogIT {
   void aSignatureWhoseRecordCannotBeWrittenIsGivenOutOnlyByTheNextLife() throws Exception {
     SignedRequest request = request();
     AtomicBoolean broken = new AtomicBoolean();
-    net.watch(
-        message -> {
-          if (message instanceof DeviceProtocol.SignPartially
-              && broken.compareAndSet(false, true)) {
-            log.breakDown(true);
-          }
-        });
+    net.watch(message -> {
+      if (message instanceof DeviceProtocol.SignPartially && broken.compareAndSet(false, true)) {
+        log.breakDown(true);
+      }
+    });
     TestCoordinator first = start();
     first.submit(request, DOCUMENT);
     CompletableFuture<CoordinatorCommand.Reply> waiting = ask(first, request);
@@ -279,10 +275,9 @@ class CoordinatorLogIT {
   private static CompletableFuture<CoordinatorCommand.Reply> ask(
       TestCoordinator coordinator, SignedRequest request) {
     return coordinator
-        .ask(
-            replyTo ->
-                new CoordinatorCommand.Show(
-                    request.id(), TestRing.REQUESTER, Duration.ofSeconds(30), replyTo))
+        .ask(replyTo ->
+            new CoordinatorCommand.Show(
+                request.id(), TestRing.REQUESTER, Duration.ofSeconds(30), replyTo))
         .toCompletableFuture();
   }
 

@@ -90,10 +90,9 @@ class EmbeddedDirectoryIT {
 
       try (TestCoordinator next = TestCoordinator.start(RING, net, folder)) {
         assertThat(ended.subList(0, 4))
-            .allSatisfy(
-                id ->
-                    assertThat(next.show(id, Duration.ZERO))
-                        .isInstanceOf(CoordinatorCommand.NotFound.class));
+            .allSatisfy(id ->
+                assertThat(next.show(id, Duration.ZERO))
+                    .isInstanceOf(CoordinatorCommand.NotFound.class));
         assertThat(ended.subList(4, 6))
             .allSatisfy(
                 id -> assertThat(next.found(id, TIMEOUT).view().state()).isEqualTo("signed"));

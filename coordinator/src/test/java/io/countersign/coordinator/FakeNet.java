@@ -48,18 +48,16 @@ public final class FakeNet implements Outbox, AutoCloseable {
   public FakeNet(TestRing ring) {
     ring.ring()
         .parties(Role.DEVICE)
-        .forEach(
-            p -> {
-              devices.put(p.name(), new FakeDevice(ring, p.name()));
-              join(ring, p.name());
-            });
+        .forEach(p -> {
+          devices.put(p.name(), new FakeDevice(ring, p.name()));
+          join(ring, p.name());
+        });
     ring.ring()
         .parties(Role.AGENTS)
-        .forEach(
-            p -> {
-              agents.put(p.name(), new FakeAgents(ring, p.name()));
-              join(ring, p.name());
-            });
+        .forEach(p -> {
+          agents.put(p.name(), new FakeAgents(ring, p.name()));
+          join(ring, p.name());
+        });
   }
 
   private void join(TestRing ring, String name) {

@@ -40,17 +40,15 @@ class LargeRingIT {
     try (FakeNet net = new FakeNet(ring);
         TestCoordinator coordinator =
             TestCoordinator.start(ring, net, folder, PatientLimits.DEFAULT, disk -> disk)) {
-      net.watch(
-          message -> {
-            if (message instanceof DeviceProtocol.Prepare prepare
-                && prepare.plan().attempt() == 1) {
-              for (int i : prepare.plan().signers().subList(t - 2, t)) {
-                if (liars.add("device-" + i)) {
-                  net.devices.get("device-" + i).lie();
-                }
-              }
+      net.watch(message -> {
+        if (message instanceof DeviceProtocol.Prepare prepare && prepare.plan().attempt() == 1) {
+          for (int i : prepare.plan().signers().subList(t - 2, t)) {
+            if (liars.add("device-" + i)) {
+              net.devices.get("device-" + i).lie();
             }
-          });
+          }
+        }
+      });
       SignedRequest request =
           ring.request(
               DOCUMENT, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, "parallel", Instant.now());

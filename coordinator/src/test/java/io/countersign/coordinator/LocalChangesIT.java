@@ -77,13 +77,12 @@ class LocalChangesIT {
     Asked local = samples.local("pawn", Instant.now(), DAY);
     try (FakeNet net = new FakeNet(made);
         TestCoordinator coordinator = TestCoordinator.start(made, net, folder)) {
-      net.watch(
-          message -> {
-            if (message instanceof DeviceProtocol.Prepare) {
-              List.of("device-1", "device-2", "device-3").forEach(net::kill);
-              asked.complete(true);
-            }
-          });
+      net.watch(message -> {
+        if (message instanceof DeviceProtocol.Prepare) {
+          List.of("device-1", "device-2", "device-3").forEach(net::kill);
+          asked.complete(true);
+        }
+      });
       submit(coordinator, local, "mal", "max");
       TestCoordinator.await(asked);
 

@@ -46,12 +46,11 @@ class MandateRecoveryIT {
         assertThat(end(first, grant, TestRing.REQUESTER))
             .isInstanceOf(CoordinatorCommand.Found.class);
       }
-      net.watch(
-          message -> {
-            if (message instanceof DeviceProtocol.Veto sent) {
-              veto.complete(sent);
-            }
-          });
+      net.watch(message -> {
+        if (message instanceof DeviceProtocol.Veto sent) {
+          veto.complete(sent);
+        }
+      });
       net.devices.forEachName(net::revive);
       try (TestCoordinator second = TestCoordinator.start(RING, net, folder)) {
         second.status();
@@ -106,14 +105,13 @@ class MandateRecoveryIT {
         assertThat(accepted).hasSize(3);
       }
 
-      net.watch(
-          message -> {
-            if (message instanceof DeviceProtocol.PrepareUse prepare) {
-              slots.put(prepare.prepare().request(), prepare.use().slot());
-            } else if (message instanceof DeviceProtocol.Veto sent) {
-              veto.complete(sent);
-            }
-          });
+      net.watch(message -> {
+        if (message instanceof DeviceProtocol.PrepareUse prepare) {
+          slots.put(prepare.prepare().request(), prepare.use().slot());
+        } else if (message instanceof DeviceProtocol.Veto sent) {
+          veto.complete(sent);
+        }
+      });
       net.devices.forEachName(net::revive);
       try (TestCoordinator second = TestCoordinator.start(RING, net, folder)) {
         for (int n : accepted) {
@@ -127,10 +125,9 @@ class MandateRecoveryIT {
 
         String statement = samples.end(grant);
         TestCoordinator.await(
-            second.ask(
-                to ->
-                    new CoordinatorCommand.EndMandate(
-                        grant.parent().id(), TestRing.REQUESTER, statement, to)));
+            second.ask(to ->
+                new CoordinatorCommand.EndMandate(
+                    grant.parent().id(), TestRing.REQUESTER, statement, to)));
         assertThat(TestCoordinator.await(veto).dissent()).isEqualTo(statement);
         assertThat(check(TestCoordinator.await(use(second, grant, accepted.get(0), 22))))
             .isEqualTo("mandate:ended");
@@ -164,12 +161,11 @@ class MandateRecoveryIT {
     CompletableFuture<DeviceProtocol.Veto> veto = new CompletableFuture<>();
     try (FakeNet net = new FakeNet(RING);
         TestCoordinator coordinator = TestCoordinator.start(RING, net, folder)) {
-      net.watch(
-          message -> {
-            if (message instanceof DeviceProtocol.Veto sent) {
-              veto.complete(sent);
-            }
-          });
+      net.watch(message -> {
+        if (message instanceof DeviceProtocol.Veto sent) {
+          veto.complete(sent);
+        }
+      });
       coordinator.submit(grant.parent(), grant.content().toByteArray());
       TestCoordinator.await(
           coordinator.ask(
@@ -207,10 +203,9 @@ class MandateRecoveryIT {
       stalls.set(true);
       var uses = IntStream.range(0, 20).mapToObj(n -> use(coordinator, grant, n, n)).toList();
       CompletionStage<CoordinatorCommand.Reply> end =
-          coordinator.ask(
-              to ->
-                  new CoordinatorCommand.EndMandate(
-                      grant.parent().id(), TestRing.REQUESTER, samples.end(grant), to));
+          coordinator.ask(to ->
+              new CoordinatorCommand.EndMandate(
+                  grant.parent().id(), TestRing.REQUESTER, samples.end(grant), to));
       coordinator.status(); // The guardian has now passed on all calls.
       resumed.complete(true);
 
@@ -253,10 +248,9 @@ class MandateRecoveryIT {
   private CoordinatorCommand.Reply end(
       TestCoordinator coordinator, Mandate grant, String requester) {
     return TestCoordinator.await(
-        coordinator.ask(
-            to ->
-                new CoordinatorCommand.EndMandate(
-                    grant.parent().id(), requester, samples.end(grant), to)));
+        coordinator.ask(to ->
+            new CoordinatorCommand.EndMandate(
+                grant.parent().id(), requester, samples.end(grant), to)));
   }
 
   private static void awaitApproval(TestCoordinator coordinator, Mandate mandate) {
@@ -270,14 +264,9 @@ class MandateRecoveryIT {
   private CompletionStage<CoordinatorCommand.Reply> use(
       TestCoordinator coordinator, Mandate grant, int document, long unique) {
     SignedRequest use = samples.use(grant, document, unique);
-    return coordinator.ask(
-        to ->
-            new CoordinatorCommand.SubmitUse(
-                use,
-                MandateSamples.document(document),
-                grant.parent().id(),
-                OptionalInt.empty(),
-                to));
+    return coordinator.ask(to ->
+        new CoordinatorCommand.SubmitUse(
+            use, MandateSamples.document(document), grant.parent().id(), OptionalInt.empty(), to));
   }
 
   private static String check(CoordinatorCommand.Reply reply) {

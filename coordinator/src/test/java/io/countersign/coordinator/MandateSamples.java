@@ -34,15 +34,14 @@ public record MandateSamples(TestRing ring, Instant now) {
     List<Batch.Entry> entries =
         IntStream.range(0, size)
             .mapToObj(MandateSamples::document)
-            .map(
-                bytes ->
-                    new Batch.Entry(
-                        "document",
-                        Purposes.DOCUMENT,
-                        ALGORITHM.label(),
-                        bytes.length(),
-                        bytes.sha256().hex(),
-                        Octets.EMPTY))
+            .map(bytes ->
+                new Batch.Entry(
+                    "document",
+                    Purposes.DOCUMENT,
+                    ALGORITHM.label(),
+                    bytes.length(),
+                    bytes.sha256().hex(),
+                    Octets.EMPTY))
             .toList();
     return mandate(Batch.PURPOSE, Batch.of(entries));
   }

@@ -29,17 +29,16 @@ class ResharingRecoveryIT {
     CompletableFuture<Void> promised = new CompletableFuture<>();
     CompletableFuture<Void> committed = new CompletableFuture<>();
     try (FakeNet net = new FakeNet(made)) {
-      net.watch(
-          message -> {
-            sent.add(message);
-            if (message instanceof DeviceProtocol.SignPartially && !promised.isDone()) {
-              net.cut();
-              promised.complete(null);
-            } else if (message instanceof DeviceProtocol.Reshare m
-                && ReshareMessage.of(m) instanceof ReshareMessage.AskReceipt) {
-              committed.complete(null);
-            }
-          });
+      net.watch(message -> {
+        sent.add(message);
+        if (message instanceof DeviceProtocol.SignPartially && !promised.isDone()) {
+          net.cut();
+          promised.complete(null);
+        } else if (message instanceof DeviceProtocol.Reshare m
+            && ReshareMessage.of(m) instanceof ReshareMessage.AskReceipt) {
+          committed.complete(null);
+        }
+      });
       for (CompletableFuture<Void> end : List.of(promised, committed)) {
         try (TestCoordinator coordinator = TestCoordinator.start(made, net, folder)) {
           TestCoordinator.await(end);

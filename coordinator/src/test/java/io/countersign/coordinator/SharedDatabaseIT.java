@@ -267,10 +267,9 @@ class SharedDatabaseIT {
         assertThat(takes(next)).isTrue();
         CaService stale = CaService.get(deposed.system());
         KeyChain chain = TestCoordinator.await(stale.lookUp(db -> db.chain(key))).orElseThrow();
-        assertThatThrownBy(
-                () ->
-                    TestCoordinator.await(
-                        stale.importChain(key, chain, ChainTrust.of(made.ring()), "operator")))
+        assertThatThrownBy(() ->
+                TestCoordinator.await(
+                    stale.importChain(key, chain, ChainTrust.of(made.ring()), "operator")))
             .hasMessageContaining("another coordinator answers");
       }
       assertThat(new SharedJournal(second).requests().open()).isEmpty();
@@ -310,10 +309,9 @@ class SharedDatabaseIT {
         assertThat(count(second, "LIKE 'ca|%|crl'")).as("a replaced CRL leaves no row").isOne();
         Instant later = Instant.parse("2100-01-01T00:00:00Z");
         TestCoordinator.await(
-            service.lookUp(
-                db ->
-                    db.archive(key, later, true, ArchiveCopies.ALONE)
-                        + db.archive(key, later, true, ArchiveCopies.ALONE)));
+            service.lookUp(db ->
+                db.archive(key, later, true, ArchiveCopies.ALONE)
+                    + db.archive(key, later, true, ArchiveCopies.ALONE)));
         assertThat(count(second, "LIKE 'ca|" + key.serial() + "issued|%'"))
             .as("the revoked one stays")
             .isOne();

@@ -52,13 +52,12 @@ class StructureIT {
     assertThat(
             CLASSES.stream().filter(c -> EventSourcedBehavior.class.isAssignableFrom(c.reflect())))
         .isNotEmpty()
-        .allSatisfy(
-            actor ->
-                assertThat(actor.getMethodCallsFromSelf())
-                    .as(actor.getName())
-                    .map(call -> call.getTargetOwner().getSimpleName() + "." + call.getName())
-                    .contains("Backlog.around", "Backlog.handler", "Backlog.recovered")
-                    .doesNotContain("EffectFactories.stash"));
+        .allSatisfy(actor ->
+            assertThat(actor.getMethodCallsFromSelf())
+                .as(actor.getName())
+                .map(call -> call.getTargetOwner().getSimpleName() + "." + call.getName())
+                .contains("Backlog.around", "Backlog.handler", "Backlog.recovered")
+                .doesNotContain("EffectFactories.stash"));
   }
 
   /** Puts each top-level class of the actor packages, with its nested types, in a slice. */

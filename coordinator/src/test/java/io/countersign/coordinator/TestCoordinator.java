@@ -146,27 +146,25 @@ public final class TestCoordinator implements AutoCloseable {
             .withFallback(ConfigFactory.load());
     ActorSystem<CoordinatorCommand> system =
         ActorSystem.create(
-            Behaviors.setup(
-                context ->
-                    Coordinator.create(
-                        new CoordinatorSetup(
-                            TestRing.COORDINATOR,
-                            ring.ring(),
-                            ring.identity(TestRing.COORDINATOR)::sign,
-                            ring.agreement(TestRing.COORDINATOR),
-                            net,
-                            Clock.systemUTC(),
-                            new SecureRandom(),
-                            standbys
-                                ? List::of
-                                : new EmbeddedDirectory(
-                                    SyncedJournal.get(context.getSystem()).file(),
-                                    Clock.systemUTC()),
-                            opened,
-                            limits,
-                            records,
-                            standbys),
-                        net.notified)),
+            Behaviors.setup(context ->
+                Coordinator.create(
+                    new CoordinatorSetup(
+                        TestRing.COORDINATOR,
+                        ring.ring(),
+                        ring.identity(TestRing.COORDINATOR)::sign,
+                        ring.agreement(TestRing.COORDINATOR),
+                        net,
+                        Clock.systemUTC(),
+                        new SecureRandom(),
+                        standbys
+                            ? List::of
+                            : new EmbeddedDirectory(
+                                SyncedJournal.get(context.getSystem()).file(), Clock.systemUTC()),
+                        opened,
+                        limits,
+                        records,
+                        standbys),
+                    net.notified)),
             "coordinator",
             ActorSystemSetup.create(BootstrapSetup.create(config), new JournalSetup(disk)));
     net.connect(system);

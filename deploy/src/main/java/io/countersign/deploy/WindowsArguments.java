@@ -36,19 +36,17 @@ final class WindowsArguments {
       return arguments.stream()
           .filter(word -> word.contains("?") && !word.matches("(?is)(--\\S+=)?(pkcs11|https?):.*"))
           .findFirst()
-          .map(
-              word ->
-                  "a '?' in an argument may stand for a character that java.exe dropped: start the"
-                      + " command with bin\\countersign.cmd");
+          .map(word ->
+              "a '?' in an argument may stand for a character that java.exe dropped: start the"
+                  + " command with bin\\countersign.cmd");
     }
     CharsetEncoder encoder = charset.newEncoder();
     return copy.codePoints()
         .boxed()
         .filter(point -> !encoder.canEncode(Character.toString(point)))
         .findFirst()
-        .map(
-            point ->
-                "an argument has the character U+%04X, which java.exe changes under code page %s%s"
-                    .formatted(point, charset, CURE));
+        .map(point ->
+            "an argument has the character U+%04X, which java.exe changes under code page %s%s"
+                .formatted(point, charset, CURE));
   }
 }

@@ -194,10 +194,8 @@ public final class RequestOnBench {
             new StepContext(now, now, now, health, true, true, LatencyEstimator.UNKNOWN));
     journal.addAll(step.events());
     view =
-        Optional.of(
-            () ->
-                new RequestViews(core.ring())
-                    .of(step.stored(), step.progress(), step.quorumView()));
+        Optional.of(() ->
+            new RequestViews(core.ring()).of(step.stored(), step.progress(), step.quorumView()));
     stored = step.stored();
     progress = step.progress();
     wake = step.wake();
@@ -223,13 +221,12 @@ public final class RequestOnBench {
   private Map<String, Health.Device> answering(Instant now) {
     long interval = core.limits().probeInterval().toMillis();
     Map<String, Health.Device> all = new HashMap<>();
-    devices.forEach(
-        (name, d) -> {
-          long since = Duration.between(d.upSince(), now).toMillis();
-          Instant last =
-              d.reachable() ? d.upSince().plusMillis(since / interval * interval) : d.lastAnswer();
-          all.put(name, new Health.Device(d.reachable(), false, last, d.upSince(), d.state()));
-        });
+    devices.forEach((name, d) -> {
+      long since = Duration.between(d.upSince(), now).toMillis();
+      Instant last =
+          d.reachable() ? d.upSince().plusMillis(since / interval * interval) : d.lastAnswer();
+      all.put(name, new Health.Device(d.reachable(), false, last, d.upSince(), d.state()));
+    });
     return all;
   }
 
@@ -242,12 +239,11 @@ public final class RequestOnBench {
     Set<String> resting = new TreeSet<>();
     progress
         .strikes()
-        .forEach(
-            (device, strike) -> {
-              if (!strike.equals(before.strikes().get(device))) {
-                resting.add(device);
-              }
-            });
+        .forEach((device, strike) -> {
+          if (!strike.equals(before.strikes().get(device))) {
+            resting.add(device);
+          }
+        });
     return new Failure(failed.attempt(), failed.reason(), accused, leftOut, resting);
   }
 }

@@ -298,11 +298,10 @@ class ArchitectureIT {
     // The protocol module has no root package, so its shared internal packages stand alone.
     // So do the lab's commands, whose module comes after that of the command line.
     check(
-        cycleFree(
-            name ->
-                name.endsWith(".cli.internal.lab")
-                    ? name
-                    : name.replaceFirst("(?<!protocol)\\.internal(\\..*)?$", "")));
+        cycleFree(name ->
+            name.endsWith(".cli.internal.lab")
+                ? name
+                : name.replaceFirst("(?<!protocol)\\.internal(\\..*)?$", "")));
   }
 
   @Test

@@ -154,12 +154,11 @@ class AuditingGuideIT {
                     DEVICE.contains(one) ? "A device" : "Others only",
                     one.packageName());
     grouped(holders(), place)
-        .forEach(
-            (where, sources) ->
-                table.append(
-                    sources.stream()
-                        .map(one -> "[`" + one.simpleName() + "`]")
-                        .collect(joining(", ", "| " + where + " | ", " |\n"))));
+        .forEach((where, sources) ->
+            table.append(
+                sources.stream()
+                    .map(one -> "[`" + one.simpleName() + "`]")
+                    .collect(joining(", ", "| " + where + " | ", " |\n"))));
     return table.toString();
   }
 

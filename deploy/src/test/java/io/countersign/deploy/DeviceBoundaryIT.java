@@ -75,12 +75,11 @@ class DeviceBoundaryIT {
   private static void assertListed(String word, Map<String, String> reached) {
     List<String> listed = listed(word);
     List<String> faults = new ArrayList<>();
-    reached.forEach(
-        (name, chain) -> {
-          if (!listed.contains(name)) {
-            faults.add("\nnot listed: %s %s, by %s".formatted(word, name, chain));
-          }
-        });
+    reached.forEach((name, chain) -> {
+      if (!listed.contains(name)) {
+        faults.add("\nnot listed: %s %s, by %s".formatted(word, name, chain));
+      }
+    });
     listed.stream()
         .filter(name -> !reached.containsKey(name))
         .forEach(name -> faults.add("\nno longer reached: %s %s".formatted(word, name)));

@@ -49,13 +49,12 @@ public final class DealtVault {
     List<ShareVault.Held> held = new ArrayList<>();
     for (Ring.KeySet key : ring.ring().keys()) {
       key.families()
-          .forEach(
-              (family, record) ->
-                  held.add(
-                      new ShareVault.Held(
-                          key.name(),
-                          record,
-                          ring.dealing(key.name()).share(family, index).load(engine))));
+          .forEach((family, record) ->
+              held.add(
+                  new ShareVault.Held(
+                      key.name(),
+                      record,
+                      ring.dealing(key.name()).share(family, index).load(engine))));
     }
     return new ShareVault(
         engine, held, ShareVault.wanted(ring.ring(), "device-" + index), List.of());

@@ -40,12 +40,11 @@ record DeviceConditions(DeviceSetup setup, ShareLocks locks, StoredShares stored
     if (KeyEpochs.absent(ring, key.name()).contains(setup.name())) {
       // The next resharing gives it a share, unless it is an old copy.
       return KeyEpochs.continuityKey(ring, key.name(), setup.name())
-          .flatMap(
-              spki ->
-                  setup
-                      .shares()
-                      .folder()
-                      .filter(folder -> VaultShares.lacksContinuityKey(folder, spki)))
+          .flatMap(spki ->
+              setup
+                  .shares()
+                  .folder()
+                  .filter(folder -> VaultShares.lacksContinuityKey(folder, spki)))
           .isPresent();
     }
     return key.families().values().stream()

@@ -262,11 +262,10 @@ final class DeviceFront {
   private void failed(String sender, Instant now) {
     lockOuts
         .failed(sender, monotonic())
-        .ifPresent(
-            lockOut -> {
-              setup.gate().threatened(ThreatEvent.LOCKED_OUT);
-              core.tell(new CoreMessage.Happened(new Input.SenderLockedOut(lockOut, now)));
-            });
+        .ifPresent(lockOut -> {
+          setup.gate().threatened(ThreatEvent.LOCKED_OUT);
+          core.tell(new CoreMessage.Happened(new Input.SenderLockedOut(lockOut, now)));
+        });
   }
 
   private static boolean isFailure(Refusal refusal) {

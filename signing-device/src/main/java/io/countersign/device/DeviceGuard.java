@@ -91,15 +91,14 @@ final class DeviceGuard {
   }
 
   static Behavior<GuardMessage> create(GuardSetup setup, GuardGate gate) {
-    return Behaviors.setup(
-        context -> {
-          Mark mark = setup.marks().read();
-          setup.opener().accepted(mark.counters());
-          Reading now = setup.clock().get();
-          HeartbeatMonitor heartbeat = new HeartbeatMonitor(setup.heartbeat(), mark, now);
-          Duration heldUntil = now.boot().plus(setup.log().holds().remaining(mark, now));
-          return new DeviceGuard(context, setup, gate, heartbeat, heldUntil).begin();
-        });
+    return Behaviors.setup(context -> {
+      Mark mark = setup.marks().read();
+      setup.opener().accepted(mark.counters());
+      Reading now = setup.clock().get();
+      HeartbeatMonitor heartbeat = new HeartbeatMonitor(setup.heartbeat(), mark, now);
+      Duration heldUntil = now.boot().plus(setup.log().holds().remaining(mark, now));
+      return new DeviceGuard(context, setup, gate, heartbeat, heldUntil).begin();
+    });
   }
 
   private Behavior<GuardMessage> begin() throws IOException {
@@ -196,11 +195,10 @@ final class DeviceGuard {
     vault.tick(ring, now);
     refused
         .due(now.boot())
-        .ifPresent(
-            entry -> {
-              context.getLog().warn("heartbeats were rejected: {}", entry);
-              append(entry);
-            });
+        .ifPresent(entry -> {
+          context.getLog().warn("heartbeats were rejected: {}", entry);
+          append(entry);
+        });
     return Behaviors.same();
   }
 

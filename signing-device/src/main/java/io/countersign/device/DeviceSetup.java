@@ -53,10 +53,9 @@ public record DeviceSetup(
     Ring.Party self =
         ring.party(name)
             .filter(party -> party.role() == Role.DEVICE)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "ring " + ring.name() + " has no device named " + name));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "ring " + ring.name() + " has no device named " + name));
     String serial = identity.publicKey().serial();
     if (!self.serial().equals(serial)) {
       throw new IllegalArgumentException(

@@ -41,15 +41,13 @@ final class ExcerptServer {
     } else {
       var unused =
           CompletableFuture.supplyAsync(() -> read(ask.question()), thread)
-              .exceptionally(
-                  failure ->
-                      LogExcerpt.Signed.none(
-                          "the device cannot read its log; run 'countersign audit verify' there"))
-              .thenAccept(
-                  answer -> {
-                    places.release();
-                    reply.accept(answer);
-                  });
+              .exceptionally(failure ->
+                  LogExcerpt.Signed.none(
+                      "the device cannot read its log; run 'countersign audit verify' there"))
+              .thenAccept(answer -> {
+                places.release();
+                reply.accept(answer);
+              });
     }
   }
 

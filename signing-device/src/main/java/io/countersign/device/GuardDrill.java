@@ -92,18 +92,17 @@ public final class GuardDrill {
 
   /** Returns the guard actor, which fails with {@link DeviceErased} after an erasure. */
   public Behavior<Void> behavior() {
-    return Behaviors.setup(
-        context -> {
-          ActorRef<GuardMessage> watcher =
-              context.spawn(
-                  DeviceGuard.create(guard, gate),
-                  "guard",
-                  DispatcherSelector.fromConfig(GuardedDevice.GUARD_DISPATCHER));
-          context.watch(watcher);
-          return Behaviors.receive(Void.class)
-              .onSignal(ChildFailed.class, AdmissionFilter::failed)
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      ActorRef<GuardMessage> watcher =
+          context.spawn(
+              DeviceGuard.create(guard, gate),
+              "guard",
+              DispatcherSelector.fromConfig(GuardedDevice.GUARD_DISPATCHER));
+      context.watch(watcher);
+      return Behaviors.receive(Void.class)
+          .onSignal(ChildFailed.class, AdmissionFilter::failed)
+          .build();
+    });
   }
 
   /**

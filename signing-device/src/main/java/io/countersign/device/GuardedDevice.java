@@ -29,32 +29,31 @@ public final class GuardedDevice {
    *     gate is replaced by the guard's
    */
   public static Behavior<SealedEnvelope> create(GuardSetup guard, DeviceSetup device) {
-    return Behaviors.setup(
-        context -> {
-          GuardGate gate =
-              new GuardGate(
-                  guard.clock(),
-                  new AlarmBoard(guard.alarms()),
-                  new BuildGate(guard.ring(), guard.heartbeat().software().hex()));
-          ActorRef<GuardMessage> watcher =
-              context.spawn(
-                  DeviceGuard.create(guard, gate),
-                  "guard",
-                  DispatcherSelector.fromConfig(GUARD_DISPATCHER));
-          context.watch(watcher);
-          gate.onThreat(event -> watcher.tell(new GuardMessage.Threatened(event)));
-          ActorRef<SealedEnvelope> guarded =
-              context.spawn(SigningDevice.create(device.guardedBy(gate)), "guarded");
-          context.watch(guarded);
-          return Behaviors.receive(SealedEnvelope.class)
-              .onMessage(
-                  SealedEnvelope.class,
-                  message -> {
-                    guarded.tell(message);
-                    return Behaviors.same();
-                  })
-              .onSignal(ChildFailed.class, AdmissionFilter::failed)
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      GuardGate gate =
+          new GuardGate(
+              guard.clock(),
+              new AlarmBoard(guard.alarms()),
+              new BuildGate(guard.ring(), guard.heartbeat().software().hex()));
+      ActorRef<GuardMessage> watcher =
+          context.spawn(
+              DeviceGuard.create(guard, gate),
+              "guard",
+              DispatcherSelector.fromConfig(GUARD_DISPATCHER));
+      context.watch(watcher);
+      gate.onThreat(event -> watcher.tell(new GuardMessage.Threatened(event)));
+      ActorRef<SealedEnvelope> guarded =
+          context.spawn(SigningDevice.create(device.guardedBy(gate)), "guarded");
+      context.watch(guarded);
+      return Behaviors.receive(SealedEnvelope.class)
+          .onMessage(
+              SealedEnvelope.class,
+              message -> {
+                guarded.tell(message);
+                return Behaviors.same();
+              })
+          .onSignal(ChildFailed.class, AdmissionFilter::failed)
+          .build();
+    });
   }
 }

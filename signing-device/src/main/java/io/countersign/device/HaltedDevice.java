@@ -72,11 +72,10 @@ final class HaltedDevice {
     context.getLog().error("{} does nothing: {}", setup.name(), halted.reason());
     setup.vault().close();
     undone.forEach(this::refuse);
-    return Behaviors.withTimers(
-        timers -> {
-          timers.startTimerWithFixedDelay(new Ticked(), HaltedState.RETRY_INTERVAL);
-          return waiting(stopped);
-        });
+    return Behaviors.withTimers(timers -> {
+      timers.startTimerWithFixedDelay(new Ticked(), HaltedState.RETRY_INTERVAL);
+      return waiting(stopped);
+    });
   }
 
   private void refuse(Effect effect) {
@@ -141,11 +140,10 @@ final class HaltedDevice {
     if (recorded) {
       return endIfMarked();
     }
-    halted.retry(
-        entry ->
-            context.pipeToSelf(
-                setup.log().append(List.of(entry)),
-                (records, failure) -> failure == null ? new Synced() : new Unwritable(failure)));
+    halted.retry(entry ->
+        context.pipeToSelf(
+            setup.log().append(List.of(entry)),
+            (records, failure) -> failure == null ? new Synced() : new Unwritable(failure)));
     return Behaviors.same();
   }
 

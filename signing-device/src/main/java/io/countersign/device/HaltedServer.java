@@ -60,11 +60,10 @@ final class HaltedServer {
   Behavior<Message> begin(Function<PostStop, Behavior<Message>> stopped) {
 
     context.getLog().error("{} forwards nothing: {}", setup.name(), halted.reason());
-    return Behaviors.withTimers(
-        timers -> {
-          timers.startTimerWithFixedDelay(Retry.LOG, HaltedState.RETRY_INTERVAL);
-          return waiting(stopped);
-        });
+    return Behaviors.withTimers(timers -> {
+      timers.startTimerWithFixedDelay(Retry.LOG, HaltedState.RETRY_INTERVAL);
+      return waiting(stopped);
+    });
   }
 
   private Behavior<Message> waiting(Function<PostStop, Behavior<Message>> stopped) {
@@ -98,11 +97,10 @@ final class HaltedServer {
   }
 
   private Behavior<Message> onRetry() {
-    halted.retry(
-        entry ->
-            context.pipeToSelf(
-                log.afterFailure(entry),
-                (records, failure) -> failure == null ? new Synced() : new Unwritable(failure)));
+    halted.retry(entry ->
+        context.pipeToSelf(
+            log.afterFailure(entry),
+            (records, failure) -> failure == null ? new Synced() : new Unwritable(failure)));
     return Behaviors.same();
   }
 

@@ -344,12 +344,10 @@ public final class MessageServer {
 
   private void flush() {
     log.next()
-        .ifPresent(
-            batch ->
-                context.pipeToSelf(
-                    batch,
-                    (records, failure) ->
-                        failure == null ? new Synced() : new Unwritable(failure)));
+        .ifPresent(batch ->
+            context.pipeToSelf(
+                batch,
+                (records, failure) -> failure == null ? new Synced() : new Unwritable(failure)));
   }
 
   private Behavior<Message> onSynced() {

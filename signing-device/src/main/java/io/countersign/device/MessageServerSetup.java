@@ -52,10 +52,9 @@ public record MessageServerSetup(
     Ring.Party self =
         ring.party(name)
             .filter(party -> party.role() == Role.MESSAGE_SERVER)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "ring " + ring.name() + " has no message server named " + name));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "ring " + ring.name() + " has no message server named " + name));
     if (!self.serial().equals(identity.publicKey().serial())
         || !self.agreement().equals(Octets.of(agreement.spki()))) {
       throw new IllegalArgumentException(

@@ -81,9 +81,8 @@ final class OrderHold {
   static Optional<OrderHold> ofUnlock(Ring ring, UnlockDocument document, Instant now) {
     List<ReshareOrder> orders =
         ReshareOrder.pending(ring, now).stream()
-            .filter(
-                order ->
-                    document.key().equals(RingRecord.SWA) || order.name().equals(document.key()))
+            .filter(order ->
+                document.key().equals(RingRecord.SWA) || order.name().equals(document.key()))
             .toList();
     List<Octets> ids = orders.stream().map(ReshareOrder::id).toList();
     OrderHold hold = new OrderHold(document.key(), order -> ids.contains(order.id()));

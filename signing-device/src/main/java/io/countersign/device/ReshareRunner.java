@@ -105,15 +105,14 @@ final class ReshareRunner {
       reply(from, Participant.declined(message, busy, 0));
       return;
     }
-    thread.execute(
-        () -> {
-          reply(
-              from,
-              message instanceof ReshareMessage.AskPromise ask
-                  ? promised(ask, promise)
-                  : withPromise(answer(message, pauses), promise));
-          waiting.addAndGet(-bytes);
-        });
+    thread.execute(() -> {
+      reply(
+          from,
+          message instanceof ReshareMessage.AskPromise ask
+              ? promised(ask, promise)
+              : withPromise(answer(message, pauses), promise));
+      waiting.addAndGet(-bytes);
+    });
   }
 
   /** Notes another device's receipt for a pause, for which a dealing may be waiting. */

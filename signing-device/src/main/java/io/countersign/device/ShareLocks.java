@@ -154,10 +154,9 @@ final class ShareLocks {
   Optional<String> loss(String key) {
     return lock(key)
         .filter(lock -> lock.isLost(groups.keepers(key)))
-        .map(
-            lock ->
-                "its lock of key %s is lost, because too few of the lock's cards are in force: cancel any pending resharing, and run 'countersign device replace %s --with NEW'"
-                    .formatted(key, setup.device()));
+        .map(lock ->
+            "its lock of key %s is lost, because too few of the lock's cards are in force: cancel any pending resharing, and run 'countersign device replace %s --with NEW'"
+                .formatted(key, setup.device()));
   }
 
   /**
@@ -222,14 +221,13 @@ final class ShareLocks {
 
   ShareLock required(String key) {
     return lock(key)
-        .orElseThrow(
-            () ->
-                new RefusalException(
-                    Refusal.Code.NOT_READY,
-                    "share:locked",
-                    "%s has not locked its share of key %s: %s"
-                        .formatted(
-                            setup.device(), key, problems.getOrDefault(key, "try again shortly"))));
+        .orElseThrow(() ->
+            new RefusalException(
+                Refusal.Code.NOT_READY,
+                "share:locked",
+                "%s has not locked its share of key %s: %s"
+                    .formatted(
+                        setup.device(), key, problems.getOrDefault(key, "try again shortly"))));
   }
 
   /**
@@ -421,17 +419,16 @@ final class ShareLocks {
   boolean whileArmed(Work work) {
     return setup
         .vault()
-        .using(
-            () -> {
-              if (!setup.gate().isOpen() || setup.vault().isClosed()) {
-                return false;
-              }
-              try {
-                work.run();
-                return true;
-              } catch (IOException e) {
-                throw new UncheckedIOException(Causes.of(e), e);
-              }
-            });
+        .using(() -> {
+          if (!setup.gate().isOpen() || setup.vault().isClosed()) {
+            return false;
+          }
+          try {
+            work.run();
+            return true;
+          } catch (IOException e) {
+            throw new UncheckedIOException(Causes.of(e), e);
+          }
+        });
   }
 }

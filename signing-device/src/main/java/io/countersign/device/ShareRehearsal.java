@@ -52,15 +52,14 @@ final class ShareRehearsal {
       reply.accept(question.unproved(Answer.PENDING, ""));
       return;
     }
-    thread.execute(
-        () -> {
-          Duration begun = NodeClock.monotonic(setup.clock());
-          Answer answer = answer(question);
-          Duration now = NodeClock.monotonic(setup.clock());
-          restUntil = Optional.of(now.plus(now.minus(begun).multipliedBy(REST_FACTOR)));
-          working.set(false);
-          reply.accept(answer);
-        });
+    thread.execute(() -> {
+      Duration begun = NodeClock.monotonic(setup.clock());
+      Answer answer = answer(question);
+      Duration now = NodeClock.monotonic(setup.clock());
+      restUntil = Optional.of(now.plus(now.minus(begun).multipliedBy(REST_FACTOR)));
+      working.set(false);
+      reply.accept(answer);
+    });
   }
 
   private Answer answer(Question question) {

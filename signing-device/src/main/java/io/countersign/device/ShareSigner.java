@@ -85,12 +85,11 @@ final class ShareSigner {
    * @return true if more can be precomputed
    */
   boolean prepare() {
-    return vault.using(
-        () ->
-            gate.isOpen()
-                && vault.held().stream()
-                    .filter(held -> held.record().family().mode() == SigningMode.SERIAL)
-                    .anyMatch(held -> held.share().prepareProof(held.record(), vault.engine())));
+    return vault.using(() ->
+        gate.isOpen()
+            && vault.held().stream()
+                .filter(held -> held.record().family().mode() == SigningMode.SERIAL)
+                .anyMatch(held -> held.share().prepareProof(held.record(), vault.engine())));
   }
 
   /** Calls {@link SerialSigner#expect}, unless the share is no longer loaded. */

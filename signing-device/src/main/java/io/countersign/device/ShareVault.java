@@ -356,12 +356,11 @@ public final class ShareVault implements AutoCloseable {
    * share opens without a call of the device's token.
    */
   public void keep(Passphrase passphrase) {
-    exclusively(
-        () -> {
-          if (content.begun() > 0) {
-            content.passphrase().keep(passphrase);
-          }
-        });
+    exclusively(() -> {
+      if (content.begun() > 0) {
+        content.passphrase().keep(passphrase);
+      }
+    });
   }
 
   /** Derives a share file's key, from the kept passphrase if there is one. The caller closes it. */
@@ -405,15 +404,14 @@ public final class ShareVault implements AutoCloseable {
 
   /** Keeps a candidate loaded, unless the device was disarmed meanwhile. Takes ownership of it. */
   void stage(Held candidate, Gate gate) {
-    exclusively(
-        () -> {
-          eraseStaged(held -> held.key().equals(candidate.key()));
-          if (closed || !gate.isOpen()) {
-            candidate.share().close();
-          } else {
-            staged.put(candidate.key(), candidate);
-          }
-        });
+    exclusively(() -> {
+      eraseStaged(held -> held.key().equals(candidate.key()));
+      if (closed || !gate.isOpen()) {
+        candidate.share().close();
+      } else {
+        staged.put(candidate.key(), candidate);
+      }
+    });
   }
 
   /** Erases a candidate from memory, if it is loaded. */
@@ -462,29 +460,27 @@ public final class ShareVault implements AutoCloseable {
 
   /** Waits for running computations, then erases the shares as thoroughly as the engine can. */
   public void disarm() {
-    exclusively(
-        () -> {
-          replace(Content.NONE, false);
-          eraseStaged(held -> true);
-          onDisarm.run();
-        });
+    exclusively(() -> {
+      replace(Content.NONE, false);
+      eraseStaged(held -> true);
+      onDisarm.run();
+    });
   }
 
   private void replace(Content next, boolean forGood) {
-    exclusively(
-        () -> {
-          closed |= forGood;
-          if (forGood) {
-            onDisarm.run();
-          }
-          Content before = content;
-          content = closed ? Content.NONE : next;
-          before.erase();
-          if (closed) {
-            next.erase();
-          }
-          eraseStaged(held -> closed || next.held().containsKey(held.record().keyId()));
-        });
+    exclusively(() -> {
+      closed |= forGood;
+      if (forGood) {
+        onDisarm.run();
+      }
+      Content before = content;
+      content = closed ? Content.NONE : next;
+      before.erase();
+      if (closed) {
+        next.erase();
+      }
+      eraseStaged(held -> closed || next.held().containsKey(held.record().keyId()));
+    });
   }
 
   private void exclusively(Runnable change) {

@@ -162,9 +162,8 @@ public final class SigningDevice {
 
   /** Creates the core actor, which the front spawns. */
   static Behavior<CoreMessage> core(DeviceSetup setup, ActorRef<DeviceFront.FromCore> front) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(timers -> new SigningDevice(context, setup, front).begin(timers)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new SigningDevice(context, setup, front).begin(timers)));
   }
 
   private Behavior<CoreMessage> begin(TimerScheduler<CoreMessage> timers) {

@@ -75,16 +75,15 @@ final class UnlockHandler {
   /** Starts {@link ShareLocks#settle}, unless it runs already or has no work. */
   void settle() {
     if (locks.isDue() && settling.compareAndSet(false, true)) {
-      compute.execute(
-          () -> {
-            try {
-              locks.settle();
-            } catch (IOException | RuntimeException e) {
-              LOG.warn("the locks of {} do not match the record: {}", setup.device(), e.toString());
-            } finally {
-              settling.set(false);
-            }
-          });
+      compute.execute(() -> {
+        try {
+          locks.settle();
+        } catch (IOException | RuntimeException e) {
+          LOG.warn("the locks of {} do not match the record: {}", setup.device(), e.toString());
+        } finally {
+          settling.set(false);
+        }
+      });
     }
   }
 

@@ -119,9 +119,8 @@ final class VaultShares implements ReshareStorage {
   public void retainContinuityKeys(Set<String> names) throws IOException {
     for (Path file :
         files()
-            .list(
-                name ->
-                    name.endsWith(CONTINUITY) && !names.contains(name.replace(CONTINUITY, "")))) {
+            .list(name ->
+                name.endsWith(CONTINUITY) && !names.contains(name.replace(CONTINUITY, "")))) {
       Files.delete(file);
     }
   }

@@ -45,11 +45,8 @@ record VotedRecords(Path folder) {
     String current = PREFIX + sequence + "-";
     for (Path file :
         new ShareFiles(folder)
-            .list(
-                name ->
-                    name.startsWith(PREFIX)
-                        && name.endsWith(SUFFIX)
-                        && !name.startsWith(current))) {
+            .list(name ->
+                name.startsWith(PREFIX) && name.endsWith(SUFFIX) && !name.startsWith(current))) {
       Files.delete(file);
     }
   }

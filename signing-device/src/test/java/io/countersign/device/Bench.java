@@ -99,13 +99,12 @@ final class Bench {
     List<ShareVault.Held> held = new ArrayList<>();
     for (Ring.KeySet key : ring.keysOf(device(index))) {
       key.families()
-          .forEach(
-              (family, record) ->
-                  held.add(
-                      new ShareVault.Held(
-                          key.name(),
-                          record,
-                          TEST_RING.dealing(key.name()).share(family, index).load(ENGINE))));
+          .forEach((family, record) ->
+              held.add(
+                  new ShareVault.Held(
+                      key.name(),
+                      record,
+                      TEST_RING.dealing(key.name()).share(family, index).load(ENGINE))));
     }
     return new ShareVault(ENGINE, held, ShareVault.wanted(ring, device(index)), List.of());
   }

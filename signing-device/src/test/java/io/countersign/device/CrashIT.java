@@ -119,11 +119,10 @@ class CrashIT {
 
   private List<Vote> votes(TestAttempt attempt) {
     return SIGNERS.stream()
-        .map(
-            signer -> {
-              Voted voted = (Voted) ask(signer, attempt.prepare(signer));
-              return new Vote(voted.device(), voted.signature());
-            })
+        .map(signer -> {
+          Voted voted = (Voted) ask(signer, attempt.prepare(signer));
+          return new Vote(voted.device(), voted.signature());
+        })
         .toList();
   }
 

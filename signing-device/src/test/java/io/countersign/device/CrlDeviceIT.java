@@ -111,11 +111,9 @@ class CrlDeviceIT {
   private static List<Vote> votesFor(Prepare prepare) {
     HeaderHash header = new HeaderHash(prepare.header());
     return prepare.plan().signers().stream()
-        .map(
-            i ->
-                new Vote(
-                    i,
-                    Octets.of(Bench.identity(i).sign(SignedOctets.vote(header, i).toByteArray()))))
+        .map(i ->
+            new Vote(
+                i, Octets.of(Bench.identity(i).sign(SignedOctets.vote(header, i).toByteArray()))))
         .toList();
   }
 

@@ -552,9 +552,8 @@ class DeviceGuardTest {
     probe.expectTerminated(guard());
     assertThat(records())
         .singleElement()
-        .satisfies(
-            erased ->
-                assertThat(erased.body()).containsEntry("removedOnly", List.copyOf(onlyRemoved)));
+        .satisfies(erased ->
+            assertThat(erased.body()).containsEntry("removedOnly", List.copyOf(onlyRemoved)));
   }
 
   @Test
@@ -713,9 +712,8 @@ class DeviceGuardTest {
     for (int second = 0; second < 12; second++) {
       runASecond(guard);
     }
-    await(
-        () ->
-            assertThat(marks.get(marks.size() - 1).silence()).isGreaterThan(Duration.ofSeconds(8)));
+    await(() ->
+        assertThat(marks.get(marks.size() - 1).silence()).isGreaterThan(Duration.ofSeconds(8)));
     KIT.stop(guard);
     ActorRef<GuardMessage> again = guard();
     awaitListening();
@@ -1319,10 +1317,9 @@ class DeviceGuardTest {
   void aBuildThatTheSourcesRecordDropsDisarmsAndErasesByNoRule() {
     threats =
         Stream.of(ThreatEvent.WRONG_SOFTWARE, ThreatEvent.MISSING_BEATS, ThreatEvent.LONG_ABSENCE)
-            .map(
-                event ->
-                    new ThreatRule(
-                        event, 1, Duration.ofMinutes(5), ThreatRule.Action.ERASE, Duration.ZERO))
+            .map(event ->
+                new ThreatRule(
+                    event, 1, Duration.ofMinutes(5), ThreatRule.Action.ERASE, Duration.ZERO))
             .toList();
     ActorRef<GuardMessage> guard = guard();
     awaitListening();

@@ -310,25 +310,24 @@ public final class FullDisk implements AutoCloseable {
   private Behavior<SealedEnvelope> watched(DeviceSetup setup) {
     // The device accepts envelopes sealed after this call, even before its actor starts.
     Behavior<SealedEnvelope> whole = SigningDevice.create(setup);
-    return Behaviors.setup(
-        context -> {
-          ActorRef<SealedEnvelope> inner = context.spawn(whole, "device");
-          context.watch(inner);
-          return Behaviors.receive(SealedEnvelope.class)
-              .onMessage(
-                  SealedEnvelope.class,
-                  message -> {
-                    inner.tell(message);
-                    return Behaviors.same();
-                  })
-              .onSignal(
-                  ChildFailed.class,
-                  failed -> {
-                    events.add(new Event.Ended(failed.cause()));
-                    return Behaviors.stopped();
-                  })
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      ActorRef<SealedEnvelope> inner = context.spawn(whole, "device");
+      context.watch(inner);
+      return Behaviors.receive(SealedEnvelope.class)
+          .onMessage(
+              SealedEnvelope.class,
+              message -> {
+                inner.tell(message);
+                return Behaviors.same();
+              })
+          .onSignal(
+              ChildFailed.class,
+              failed -> {
+                events.add(new Event.Ended(failed.cause()));
+                return Behaviors.stopped();
+              })
+          .build();
+    });
   }
 
   private Path created(int number) throws IOException {

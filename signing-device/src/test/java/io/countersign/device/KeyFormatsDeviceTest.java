@@ -130,15 +130,14 @@ class KeyFormatsDeviceTest {
       SignedRequest approved = mandate.map(Mandate::parent).orElse(signed);
       List<String> approvals =
           Stream.of("agent-1-1", "agent-1-2")
-              .map(
-                  agent ->
-                      TestLimits.stating(
-                              seen,
-                              Bench.approval(agent, approved, 1),
-                              AgentKind.MACHINE,
-                              Bench.TEST_RING.cardSigner(agent))
-                          .jws()
-                          .text())
+              .map(agent ->
+                  TestLimits.stating(
+                          seen,
+                          Bench.approval(agent, approved, 1),
+                          AgentKind.MACHINE,
+                          Bench.TEST_RING.cardSigner(agent))
+                      .jws()
+                      .text())
               .toList();
       Prepare prepare =
           new Prepare(

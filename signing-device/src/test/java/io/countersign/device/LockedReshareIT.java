@@ -169,12 +169,9 @@ class LockedReshareIT {
     }
     List<Vote> votes =
         plan.signers().stream()
-            .map(
-                i ->
-                    new Vote(
-                        i,
-                        Octets.of(
-                            Bench.identity(i).sign(SignedOctets.vote(hash, i).toByteArray()))))
+            .map(i ->
+                new Vote(
+                    i, Octets.of(Bench.identity(i).sign(SignedOctets.vote(hash, i).toByteArray()))))
             .toList();
     return device.ask(
         new DeviceProtocol.SignPartially(request.id(), 1, hash.octets(), votes),

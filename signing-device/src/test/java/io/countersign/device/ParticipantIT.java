@@ -97,10 +97,8 @@ class ParticipantIT {
       ring.key(key)
           .orElseThrow()
           .families()
-          .forEach(
-              (family, sharing) ->
-                  disk.shares.put(
-                      sharing.keyId(), dealing.share(family, index).load(Bench.ENGINE)));
+          .forEach((family, sharing) ->
+              disk.shares.put(sharing.keyId(), dealing.share(family, index).load(Bench.ENGINE)));
     }
   }
 
@@ -293,12 +291,11 @@ class ParticipantIT {
     Octets thiefsList =
         ContinuityKeys.list(
             ALL.stream()
-                .map(
-                    name ->
-                        name.equals(THREE)
-                            ? Optional.of(thiefsKey)
-                            : ContinuityKeys.namedIn(
-                                Objects.requireNonNull(second.acknowledgements().get(name))))
+                .map(name ->
+                    name.equals(THREE)
+                        ? Optional.of(thiefsKey)
+                        : ContinuityKeys.namedIn(
+                            Objects.requireNonNull(second.acknowledgements().get(name))))
                 .toList());
     for (Octets list : List.of(ContinuityKeys.listIn(ring, order, real), thiefsList)) {
       Map<String, Octets> forged = new HashMap<>(second.acknowledgements());
@@ -409,10 +406,9 @@ class ParticipantIT {
     Octets list =
         ContinuityKeys.list(ALL.stream().map(n -> Optional.ofNullable(named.get(n))).toList());
     KeyRecord metadata = real.order().keyRecord(real.shared());
-    named.replaceAll(
-        (name, next) ->
-            ContinuityKeys.naming(
-                real.order().acknowledgement(metadata, name), next, list, identity(name)));
+    named.replaceAll((name, next) ->
+        ContinuityKeys.naming(
+            real.order().acknowledgement(metadata, name), next, list, identity(name)));
     commit(new Commit(real.order(), real.shared(), named));
     clean(ONE);
     restart(ONE);

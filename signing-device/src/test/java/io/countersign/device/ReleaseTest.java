@@ -45,12 +45,10 @@ class ReleaseTest {
   void threeDevicesMakeASignatureThatAnyVerifierTakes() {
     List<PartialSignature> partials =
         Stream.of(device, new CoreDevice(2), new CoreDevice(4))
-            .map(
-                signer -> {
-                  attempt.votedBy(signer);
-                  return attempt.partial(
-                      signer.ask(attempt.signPartially(), PartiallySigned.class));
-                })
+            .map(signer -> {
+              attempt.votedBy(signer);
+              return attempt.partial(signer.ask(attempt.signPartially(), PartiallySigned.class));
+            })
             .toList();
 
     CombineResult result =

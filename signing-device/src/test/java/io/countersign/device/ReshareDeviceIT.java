@@ -374,10 +374,9 @@ class ReshareDeviceIT {
             Duration.ofMillis(10),
             () ->
                 assertThat(home.resolve("device-4"))
-                    .isDirectoryContaining(
-                        file ->
-                            file.toFile().isFile()
-                                && Assertions.contentOf(file.toFile()).contains("unlock:request")));
+                    .isDirectoryContaining(file ->
+                        file.toFile().isFile()
+                            && Assertions.contentOf(file.toFile()).contains("unlock:request")));
   }
 
   /** Starts a device with its shares of the main key. Device 4 has no share and no directory. */
@@ -422,15 +421,14 @@ class ReshareDeviceIT {
   }
 
   private void apply(String record) {
-    devices.forEach(
-        (name, device) -> {
-          device.actor().tell(coordinator.seal(name, new DeviceProtocol.NextRecord(record)));
-          kit.createTestProbe()
-              .awaitAssert(
-                  TIMEOUT,
-                  Duration.ofMillis(10),
-                  () -> assertThat(device.setup().ring().hash()).isEqualTo(ring.hash()));
-        });
+    devices.forEach((name, device) -> {
+      device.actor().tell(coordinator.seal(name, new DeviceProtocol.NextRecord(record)));
+      kit.createTestProbe()
+          .awaitAssert(
+              TIMEOUT,
+              Duration.ofMillis(10),
+              () -> assertThat(device.setup().ring().hash()).isEqualTo(ring.hash()));
+    });
   }
 
   /** Builds the message for device-4, which has index 3 in the new sharing. */

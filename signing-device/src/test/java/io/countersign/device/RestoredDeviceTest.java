@@ -59,16 +59,15 @@ class RestoredDeviceTest {
     String device = Bench.party(1).name();
     Custody.Custodian spare =
         new Custody.Custodian("spare", Octets.of(AgreementKey.fresh().spki()).hex());
-    sign(
-        custody ->
-            custody.with(
-                new Custody.Copy(
-                    "copy",
-                    device,
-                    Custody.Copy.STANDBY,
-                    1,
-                    List.of(spare),
-                    KeyEpochs.keyIds(ring, device))));
+    sign(custody ->
+        custody.with(
+            new Custody.Copy(
+                "copy",
+                device,
+                Custody.Copy.STANDBY,
+                1,
+                List.of(spare),
+                KeyEpochs.keyIds(ring, device))));
     sign(custody -> custody.with(new Custody.Restore("first", device, "copy")));
     assertThatThrownBy(() -> check(document)).hasMessageContaining("restore confirm");
 
@@ -131,8 +130,7 @@ class RestoredDeviceTest {
 
   private void takeOver(Custody.Copy hot, String id) {
     sign(custody -> custody.with(hot));
-    sign(
-        custody ->
-            HotStandbys.withRestore(custody, new Custody.Restore(id, hot.party(), hot.id())));
+    sign(custody ->
+        HotStandbys.withRestore(custody, new Custody.Restore(id, hot.party(), hot.id())));
   }
 }

@@ -709,20 +709,19 @@ class SigningDeviceIT {
 
   private static Behavior<Void> parentOf(
       DeviceSetup setup, ActorRef<ActorRef<SealedEnvelope>> born, ActorRef<Throwable> failed) {
-    return Behaviors.setup(
-        context -> {
-          ActorRef<SealedEnvelope> device = context.spawn(SigningDevice.create(setup), "device");
-          context.watch(device);
-          born.tell(device);
-          return Behaviors.receive(Void.class)
-              .onSignal(
-                  ChildFailed.class,
-                  signal -> {
-                    failed.tell(signal.cause());
-                    return Behaviors.same();
-                  })
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      ActorRef<SealedEnvelope> device = context.spawn(SigningDevice.create(setup), "device");
+      context.watch(device);
+      born.tell(device);
+      return Behaviors.receive(Void.class)
+          .onSignal(
+              ChildFailed.class,
+              signal -> {
+                failed.tell(signal.cause());
+                return Behaviors.same();
+              })
+          .build();
+    });
   }
 
   private List<Vote> votes(TestAttempt attempt) throws InterruptedException {

@@ -58,10 +58,9 @@ class WorkingAheadTest {
   void everySignerIsTheFirstOfSomeRequests() {
     assertThat(
             IntStream.range(0, 3)
-                .mapToObj(
-                    i ->
-                        AttemptPlan.order(List.of(1, 2, 4), Octets.of(new byte[] {(byte) i}), 1)
-                            .get(0)))
+                .mapToObj(i ->
+                    AttemptPlan.order(List.of(1, 2, 4), Octets.of(new byte[] {(byte) i}), 1)
+                        .get(0)))
         .containsExactlyInAnyOrder(1, 2, 4);
   }
 }

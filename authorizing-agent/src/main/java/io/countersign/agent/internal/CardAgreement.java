@@ -15,10 +15,9 @@ public final class CardAgreement {
   /** Returns empty for a card without an agreement key. */
   public static Optional<AgreementKey> of(ApproverCard card) {
     return card.agreement()
-        .map(
-            key ->
-                AgreementKey.onCard(
-                    key.publicKey().getEncoded(), peer -> key.sharedSecret(publicKey(peer))));
+        .map(key ->
+            AgreementKey.onCard(
+                key.publicKey().getEncoded(), peer -> key.sharedSecret(publicKey(peer))));
   }
 
   private static ECPublicKey publicKey(byte[] spki) {

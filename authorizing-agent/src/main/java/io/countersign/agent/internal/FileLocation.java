@@ -140,10 +140,9 @@ record FileLocation(Path path, SealedCard.Cost cost) implements CardLocation {
         .filter(name -> names.size() == 1 || file.equals(name + PKCS12_SUFFIX))
         .filter(Name::isValid)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new CardException(
-                    "card " + path + " names no single approver: give your name with --agent"));
+        .orElseThrow(() ->
+            new CardException(
+                "card " + path + " names no single approver: give your name with --agent"));
   }
 
   private static void requireStrong(char[] pin) {

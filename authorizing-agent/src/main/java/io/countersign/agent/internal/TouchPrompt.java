@@ -25,12 +25,11 @@ record TouchPrompt(Consumer<String> say, Executor later) {
 
   byte[] during(Supplier<byte[]> operation) {
     AtomicBoolean waiting = new AtomicBoolean(true);
-    later.execute(
-        () -> {
-          if (waiting.get()) {
-            say.accept("touch your key if it blinks");
-          }
-        });
+    later.execute(() -> {
+      if (waiting.get()) {
+        say.accept("touch your key if it blinks");
+      }
+    });
     try {
       return operation.get();
     } catch (ProviderException e) {

@@ -38,11 +38,10 @@ class AdoptedLocationIT {
     prompt.during(() -> new byte[0]);
     timers.get(0).run();
     assertThat(said).isEmpty();
-    prompt.during(
-        () -> {
-          timers.get(1).run();
-          return new byte[0];
-        });
+    prompt.during(() -> {
+      timers.get(1).run();
+      return new byte[0];
+    });
     assertThat(said).singleElement().asString().contains("touch your key");
   }
 

@@ -192,12 +192,10 @@ final class FreshVectors {
                   "",
                   false))
           .policy(p -> p.with(new AccessPolicy.Requester(SERVICE, "", List.of(MAIN, "root"))))
-          .policy(
-              p ->
-                  p.services(
-                      all ->
-                          all.with(new Services.Domain("live", false, "root", "", 0))
-                              .with(new Services.Node(SERVICE, "live"))));
+          .policy(p ->
+              p.services(all ->
+                  all.with(new Services.Domain("live", false, "root", "", 0))
+                      .with(new Services.Node(SERVICE, "live"))));
     } catch (CertificateEncodingException e) {
       throw new IllegalStateException(e);
     }
@@ -245,14 +243,9 @@ final class FreshVectors {
             "a note with a hidden character", "a\u202eb",
             "a note with two spaces", "a  b",
             "a note that is too long", "🚀".repeat(65))
-        .forEach(
-            (name, note) ->
-                altered(
-                    name,
-                    REQUESTER,
-                    "ada",
-                    "\"v\":1(.*)}",
-                    "\"v\":2$1,\"note\":\"" + note + "\"}"));
+        .forEach((name, note) ->
+            altered(
+                name, REQUESTER, "ada", "\"v\":1(.*)}", "\"v\":2$1,\"note\":\"" + note + "\"}"));
   }
 
   private void altered(String name, String signer, String person, String pattern, String with) {
@@ -276,11 +269,10 @@ final class FreshVectors {
             grant,
             "a grant for another requester",
             grant.replace(REQUESTER, VISITOR))
-        .forEach(
-            (name, json) -> {
-              Octets content = TestMandates.content(json);
-              approve(name, "ada", mandates.parent(MAIN, name.substring(2, 7), content), content);
-            });
+        .forEach((name, json) -> {
+          Octets content = TestMandates.content(json);
+          approve(name, "ada", mandates.parent(MAIN, name.substring(2, 7), content), content);
+        });
   }
 
   private void records() {

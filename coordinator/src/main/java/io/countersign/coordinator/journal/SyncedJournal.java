@@ -105,13 +105,12 @@ public final class SyncedJournal implements Extension {
       }
       JournalFile file = open(setup, Path.of(dir));
       file.torn()
-          .ifPresent(
-              copy ->
-                  LOG.warn(
-                      "An interrupted write at the end of the journal in {} was set aside as {};"
-                          + " it was never acknowledged",
-                      dir,
-                      copy));
+          .ifPresent(copy ->
+              LOG.warn(
+                  "An interrupted write at the end of the journal in {} was set aside as {};"
+                      + " it was never acknowledged",
+                  dir,
+                  copy));
       system.registerOnTermination(() -> close(file));
       return new SyncedJournal(file);
     }

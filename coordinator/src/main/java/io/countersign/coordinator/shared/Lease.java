@@ -53,25 +53,23 @@ public final class Lease implements AutoCloseable {
 
   /** Returns the other process that holds the lease; empty if this one may take it. */
   public Optional<Holder> holder() throws SQLException {
-    return with(
-        session -> {
-          Row row = row(session, "");
-          return isFree(session, row) ? Optional.empty() : Optional.of(row.holder());
-        });
+    return with(session -> {
+      Row row = row(session, "");
+      return isFree(session, row) ? Optional.empty() : Optional.of(row.holder());
+    });
   }
 
   /** Returns how far the local clock is ahead of the database's; negative if it is behind. */
   public Duration ahead(InstantSource clock) throws SQLException {
-    return with(
-        session -> {
-          try (Statement statement = session.createStatement();
-              ResultSet row = statement.executeQuery("SELECT clock_timestamp()")) {
-            if (!row.next()) {
-              throw new SQLException("the database returned no time");
-            }
-            return Duration.between(row.getTimestamp(1).toInstant(), clock.instant());
-          }
-        });
+    return with(session -> {
+      try (Statement statement = session.createStatement();
+          ResultSet row = statement.executeQuery("SELECT clock_timestamp()")) {
+        if (!row.next()) {
+          throw new SQLException("the database returned no time");
+        }
+        return Duration.between(row.getTimestamp(1).toInstant(), clock.instant());
+      }
+    });
   }
 
   /**
@@ -80,21 +78,20 @@ public final class Lease implements AutoCloseable {
    * @return true if this process now holds it
    */
   public boolean take() throws SQLException {
-    return with(
-        session -> {
-          if (!isFree(session, row(session, ""))) {
-            return false; // Seen without a lock that others would wait for.
-          }
-          session.setAutoCommit(false);
-          Row row = row(session, " FOR UPDATE");
-          boolean free = isFree(session, row);
-          if (free) {
-            begin(session, row.epoch() + 1);
-          }
-          session.commit();
-          session.setAutoCommit(true);
-          return free;
-        });
+    return with(session -> {
+      if (!isFree(session, row(session, ""))) {
+        return false; // Seen without a lock that others would wait for.
+      }
+      session.setAutoCommit(false);
+      Row row = row(session, " FOR UPDATE");
+      boolean free = isFree(session, row);
+      if (free) {
+        begin(session, row.epoch() + 1);
+      }
+      session.commit();
+      session.setAutoCommit(true);
+      return free;
+    });
   }
 
   private void begin(Connection session, int epoch) throws SQLException {
@@ -120,26 +117,25 @@ public final class Lease implements AutoCloseable {
    * @return true if this process still holds it
    */
   public boolean renew() throws SQLException {
-    return with(
-        session -> {
-          try (PreparedStatement update =
-              session.prepareStatement(
-                  """
-                  UPDATE countersign_lease SET until = clock_timestamp() + ? * interval '1 ms'
-                  WHERE life = ? RETURNING epoch
-                  """)) {
-            update.setLong(1, LIFE.toMillis());
-            update.setString(2, database.life());
-            try (ResultSet ours = update.executeQuery()) {
-              if (!ours.next()) {
-                return false;
-              }
-              // The lock of a session that was lost may be held for a while yet.
-              locked = locked || lock(session, "pg_try_advisory_lock", ours.getInt(1));
-              return true;
-            }
+    return with(session -> {
+      try (PreparedStatement update =
+          session.prepareStatement(
+              """
+              UPDATE countersign_lease SET until = clock_timestamp() + ? * interval '1 ms'
+              WHERE life = ? RETURNING epoch
+              """)) {
+        update.setLong(1, LIFE.toMillis());
+        update.setString(2, database.life());
+        try (ResultSet ours = update.executeQuery()) {
+          if (!ours.next()) {
+            return false;
           }
-        });
+          // The lock of a session that was lost may be held for a while yet.
+          locked = locked || lock(session, "pg_try_advisory_lock", ours.getInt(1));
+          return true;
+        }
+      }
+    });
   }
 
   private static Row row(Connection session, String how) throws SQLException {

@@ -98,32 +98,29 @@ final class SharedCaStorage implements CaStorage {
 
   @Override
   public Optional<byte[]> read(String folder, String name) throws IOException {
-    return run(
-        open -> {
-          try (PreparedStatement select = prepared(open, READ, id(folder, name));
-              ResultSet row = select.executeQuery()) {
-            return row.next() ? Optional.of(row.getBytes(1)) : Optional.empty();
-          }
-        });
+    return run(open -> {
+      try (PreparedStatement select = prepared(open, READ, id(folder, name));
+          ResultSet row = select.executeQuery()) {
+        return row.next() ? Optional.of(row.getBytes(1)) : Optional.empty();
+      }
+    });
   }
 
   @Override
   public void write(String folder, String name, byte[] value) throws IOException {
     String id = id(folder, name);
-    run(
-        open -> {
-          try (PreparedStatement insert = prepared(open, APPEND, id, database.life(), value, id);
-              ResultSet row = insert.executeQuery()) {
-            if (row.next()
-                && row.getLong(1) > 2
-                && !permitted(open, DELETE_OLDER, id, row.getLong(1))
-                && !permitted(open, EMPTY_OLDER, id, row.getLong(1))) {
-              LOG.warn(
-                  "replaced CRLs stay in the database: grant its user DELETE on event_journal");
-            }
-            return id;
-          }
-        });
+    run(open -> {
+      try (PreparedStatement insert = prepared(open, APPEND, id, database.life(), value, id);
+          ResultSet row = insert.executeQuery()) {
+        if (row.next()
+            && row.getLong(1) > 2
+            && !permitted(open, DELETE_OLDER, id, row.getLong(1))
+            && !permitted(open, EMPTY_OLDER, id, row.getLong(1))) {
+          LOG.warn("replaced CRLs stay in the database: grant its user DELETE on event_journal");
+        }
+        return id;
+      }
+    });
   }
 
   @Override
@@ -150,13 +147,12 @@ final class SharedCaStorage implements CaStorage {
   /** Only the holder of the lease can write. */
   @Override
   public String generation(String folder) throws IOException {
-    return run(
-        open -> {
-          try (PreparedStatement select = prepared(open, LEASE);
-              ResultSet row = select.executeQuery()) {
-            return row.next() ? row.getInt(1) + " " + row.getString(2) : "";
-          }
-        });
+    return run(open -> {
+      try (PreparedStatement select = prepared(open, LEASE);
+          ResultSet row = select.executeQuery()) {
+        return row.next() ? row.getInt(1) + " " + row.getString(2) : "";
+      }
+    });
   }
 
   @Override
@@ -171,18 +167,17 @@ final class SharedCaStorage implements CaStorage {
   }
 
   private List<String> names(String folder, String after) throws IOException {
-    return run(
-        open -> {
-          try (PreparedStatement select =
-                  prepared(open, NAMES, id(folder, after), "ca|" + folder + "|b");
-              ResultSet rows = select.executeQuery()) {
-            List<String> names = new ArrayList<>();
-            while (rows.next()) {
-              names.add(rows.getString(1).substring(id(folder, "").length()));
-            }
-            return names;
-          }
-        });
+    return run(open -> {
+      try (PreparedStatement select =
+              prepared(open, NAMES, id(folder, after), "ca|" + folder + "|b");
+          ResultSet rows = select.executeQuery()) {
+        List<String> names = new ArrayList<>();
+        while (rows.next()) {
+          names.add(rows.getString(1).substring(id(folder, "").length()));
+        }
+        return names;
+      }
+    });
   }
 
   private static PreparedStatement prepared(Connection open, String sql, Object... values)

@@ -62,12 +62,11 @@ class JournalCompactionTest {
     try (JournalFile journal = open(step -> {})) {
       Journals.append(journal, Journals.write("old0", 1, 1), Journals.write("new", 1, 1));
       CompletableFuture<Void> written =
-          CompletableFuture.runAsync(
-              () -> {
-                for (int n = 2; n <= events; n++) {
-                  Journals.append(journal, Journals.write("new", n, 1));
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            for (int n = 2; n <= events; n++) {
+              Journals.append(journal, Journals.write("new", n, 1));
+            }
+          });
       int renewals = 0;
       while (!written.isDone() || renewals == 0) {
         assertThat(journal.leaveOut(Set.of("old" + renewals))).isPresent();
@@ -87,12 +86,11 @@ class JournalCompactionTest {
     AtomicReference<FaultyStore.Step> failing = new AtomicReference<>();
     Map<String, List<String>> expected = new TreeMap<>();
     try (JournalFile journal =
-        open(
-            step -> {
-              if (step == failing.get()) {
-                throw new IOException("No space left on device");
-              }
-            })) {
+        open(step -> {
+          if (step == failing.get()) {
+            throw new IOException("No space left on device");
+          }
+        })) {
       for (FaultyStore.Step step :
           List.of(FaultyStore.Step.BEFORE_COPY, FaultyStore.Step.BEFORE_RENEWAL)) {
         Journals.append(journal, Journals.write(step.name(), 1, 1));
@@ -113,12 +111,11 @@ class JournalCompactionTest {
   void copiesNothingOfAWriteThatFailedBeforeIt() throws Exception {
     AtomicReference<FaultyStore.Step> failing = new AtomicReference<>();
     try (JournalFile journal =
-        open(
-            step -> {
-              if (step == failing.get()) {
-                throw new IOException("Input/output error");
-              }
-            })) {
+        open(step -> {
+          if (step == failing.get()) {
+            throw new IOException("Input/output error");
+          }
+        })) {
       Journals.append(journal, Journals.write("a", 1, 1), Journals.write("b", 1, 1));
       failing.set(FaultyStore.Step.WITHIN_WRITE);
       assertThat(Journals.submit(journal, Journals.write("b", 2, 1)))

@@ -44,62 +44,56 @@ class SyncedFileJournalIT {
 
   @Test
   void recoversEveryEventAfterARestartOfTheSystem() {
-    inSystem(
-        kit -> {
-          ActorRef<Notes.Command> notes = kit.spawn(Notes.create("request|a"));
-          assertThat(add(kit, notes, "one")).containsExactly("one");
-          assertThat(add(kit, notes, "two", "three")).containsExactly("one", "two", "three");
-        });
+    inSystem(kit -> {
+      ActorRef<Notes.Command> notes = kit.spawn(Notes.create("request|a"));
+      assertThat(add(kit, notes, "one")).containsExactly("one");
+      assertThat(add(kit, notes, "two", "three")).containsExactly("one", "two", "three");
+    });
 
-    inSystem(
-        kit -> {
-          assertThat(
-                  SyncedJournal.get(kit.system()).file().persistenceIds("request|", last -> true))
-              .containsExactly("request|a");
-          ActorRef<Notes.Command> notes = kit.spawn(Notes.create("request|a"));
-          assertThat(add(kit, notes, "four")).containsExactly("one", "two", "three", "four");
-        });
+    inSystem(kit -> {
+      assertThat(SyncedJournal.get(kit.system()).file().persistenceIds("request|", last -> true))
+          .containsExactly("request|a");
+      ActorRef<Notes.Command> notes = kit.spawn(Notes.create("request|a"));
+      assertThat(add(kit, notes, "four")).containsExactly("one", "two", "three", "four");
+    });
   }
 
   @Test
   void recoversAnActorThatIsRestartedInTheSameSystem() {
-    inSystem(
-        kit -> {
-          ActorRef<Notes.Command> first = kit.spawn(Notes.create("request|a"));
-          add(kit, first, "one");
-          kit.stop(first);
-          assertThat(add(kit, kit.spawn(Notes.create("request|a")), "two"))
-              .containsExactly("one", "two");
-        });
+    inSystem(kit -> {
+      ActorRef<Notes.Command> first = kit.spawn(Notes.create("request|a"));
+      add(kit, first, "one");
+      kit.stop(first);
+      assertThat(add(kit, kit.spawn(Notes.create("request|a")), "two"))
+          .containsExactly("one", "two");
+    });
   }
 
   @Test
   void keepsTheEventsOfManyActorsApart() {
     List<String> texts = new ArrayList<>();
-    inSystem(
-        kit -> {
-          TestProbe<List<String>> probe = kit.createTestProbe();
-          List<ActorRef<Notes.Command>> actors = new ArrayList<>();
-          for (int i = 0; i < 100; i++) {
-            actors.add(kit.spawn(Notes.create("request|" + i)));
-          }
-          for (int n = 0; n < 5; n++) {
-            String text = "note " + n;
-            texts.add(text);
-            actors.forEach(a -> a.tell(new Notes.Add(List.of(text), probe.getRef())));
-          }
-          probe.receiveSeveralMessages(500, Duration.ofSeconds(60));
-        });
+    inSystem(kit -> {
+      TestProbe<List<String>> probe = kit.createTestProbe();
+      List<ActorRef<Notes.Command>> actors = new ArrayList<>();
+      for (int i = 0; i < 100; i++) {
+        actors.add(kit.spawn(Notes.create("request|" + i)));
+      }
+      for (int n = 0; n < 5; n++) {
+        String text = "note " + n;
+        texts.add(text);
+        actors.forEach(a -> a.tell(new Notes.Add(List.of(text), probe.getRef())));
+      }
+      probe.receiveSeveralMessages(500, Duration.ofSeconds(60));
+    });
 
-    inSystem(
-        kit -> {
-          assertThat(SyncedJournal.get(kit.system()).file().persistenceIds("", last -> true))
-              .hasSize(100);
-          for (int i = 0; i < 100; i++) {
-            assertThat(add(kit, kit.spawn(Notes.create("request|" + i))))
-                .containsExactlyElementsOf(texts);
-          }
-        });
+    inSystem(kit -> {
+      assertThat(SyncedJournal.get(kit.system()).file().persistenceIds("", last -> true))
+          .hasSize(100);
+      for (int i = 0; i < 100; i++) {
+        assertThat(add(kit, kit.spawn(Notes.create("request|" + i))))
+            .containsExactlyElementsOf(texts);
+      }
+    });
   }
 
   @Test
@@ -141,33 +135,29 @@ class SyncedFileJournalIT {
     Path file = folder.resolve("events.journal");
     byte[] good = Files.readAllBytes(file);
     Files.write(file, new byte[] {'C', 'S', 'J'}, StandardOpenOption.APPEND);
-    inSystem(
-        kit -> {
-          assertThat(SyncedJournal.get(kit.system()).file().torn()).isPresent();
-          assertThat(add(kit, kit.spawn(Notes.create("request|a")))).containsExactly("one");
-        });
+    inSystem(kit -> {
+      assertThat(SyncedJournal.get(kit.system()).file().torn()).isPresent();
+      assertThat(add(kit, kit.spawn(Notes.create("request|a")))).containsExactly("one");
+    });
 
     good[60] ^= 1;
     Files.write(file, good);
-    inSystem(
-        kit ->
-            assertThatExceptionOfType(UncheckedIOException.class)
-                .isThrownBy(() -> SyncedJournal.get(kit.system()))
-                .withCauseInstanceOf(JournalDamaged.class)
-                .withMessageContaining("journal damaged: " + file));
+    inSystem(kit ->
+        assertThatExceptionOfType(UncheckedIOException.class)
+            .isThrownBy(() -> SyncedJournal.get(kit.system()))
+            .withCauseInstanceOf(JournalDamaged.class)
+            .withMessageContaining("journal damaged: " + file));
   }
 
   @Test
   void refusesAFolderThatAnotherSystemHas() {
-    inSystem(
-        first -> {
-          add(first, first.spawn(Notes.create("request|a")), "one");
-          inSystem(
-              second ->
-                  assertThatExceptionOfType(UncheckedIOException.class)
-                      .isThrownBy(() -> SyncedJournal.get(second.system()))
-                      .withCauseInstanceOf(LogInUse.class));
-        });
+    inSystem(first -> {
+      add(first, first.spawn(Notes.create("request|a")), "one");
+      inSystem(second ->
+          assertThatExceptionOfType(UncheckedIOException.class)
+              .isThrownBy(() -> SyncedJournal.get(second.system()))
+              .withCauseInstanceOf(LogInUse.class));
+    });
   }
 
   @Test

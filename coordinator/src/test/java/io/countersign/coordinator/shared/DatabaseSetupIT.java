@@ -183,9 +183,8 @@ class DatabaseSetupIT {
     owner.prepare("ring", GENESIS);
     assertFault(user, "GRANT INSERT ON event_journal TO clerk");
     assertThatThrownBy(() -> user.check(GENESIS))
-        .satisfies(
-            fault ->
-                execute(owner, String.valueOf(fault.getMessage()).replaceFirst(".* run ", "")));
+        .satisfies(fault ->
+            execute(owner, String.valueOf(fault.getMessage()).replaceFirst(".* run ", "")));
     user.prepare("ring", GENESIS);
   }
 

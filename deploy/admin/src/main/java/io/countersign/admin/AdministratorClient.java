@@ -214,34 +214,32 @@ public final class AdministratorClient {
       throws IOException, InterruptedException {
     BackupPlan plan = new BackupPlan(parties, custodians, Optional.of(need), Optional.empty());
     Backups.Result taken =
-        Failures.translating(
-            () ->
-                Backups.take(
-                    folder,
-                    ChangeSettings.waiting(wait).withNote(note),
-                    listener,
-                    plan,
-                    output,
-                    (maker, words) -> {
-                      throw new AdminException(
-                          Reason.LOCAL,
-                          "the enrolment file of "
-                              + maker
-                              + " is not confirmed: name people of the ring as custodians");
-                    }));
+        Failures.translating(() ->
+            Backups.take(
+                folder,
+                ChangeSettings.waiting(wait).withNote(note),
+                listener,
+                plan,
+                output,
+                (maker, words) -> {
+                  throw new AdminException(
+                      Reason.LOCAL,
+                      "the enrolment file of "
+                          + maker
+                          + " is not confirmed: name people of the ring as custodians");
+                }));
     return new Result(
         taken.change(), taken.sealed().stream().map(one -> Path.of(one.file())).toList());
   }
 
   private Result change(Duration wait, RingUpdater.Operation operation)
       throws IOException, InterruptedException {
-    return Failures.translating(
-        () -> {
-          try (RingUpdater updater =
-              RingUpdater.open(folder, ChangeSettings.waiting(wait).withNote(note), listener)) {
-            return new Result(operation.on(updater), List.of());
-          }
-        });
+    return Failures.translating(() -> {
+      try (RingUpdater updater =
+          RingUpdater.open(folder, ChangeSettings.waiting(wait).withNote(note), listener)) {
+        return new Result(operation.on(updater), List.of());
+      }
+    });
   }
 
   private static CardEnrolment.OwnerCheck hasWords(String words) {

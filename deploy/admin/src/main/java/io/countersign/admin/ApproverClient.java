@@ -72,19 +72,18 @@ public final class ApproverClient implements AutoCloseable {
   public static ApproverClient open(
       String card, char[] pin, Path connectionFile, Path cache, Listener listener)
       throws IOException, InterruptedException {
-    return translating(
-        () -> {
-          ConnectionFile file = ConnectionFile.read(connectionFile);
-          ApproverCard opened = Cards.locate(card).open("", pin);
-          try {
-            CardConnection connection = new CardConnection(file, cache, opened, listener::progress);
-            Approver unused = Approver.over(connection, opened);
-            return new ApproverClient(opened, connection, listener);
-          } catch (RuntimeException | InterruptedException e) {
-            opened.close();
-            throw e;
-          }
-        });
+    return translating(() -> {
+      ConnectionFile file = ConnectionFile.read(connectionFile);
+      ApproverCard opened = Cards.locate(card).open("", pin);
+      try {
+        CardConnection connection = new CardConnection(file, cache, opened, listener::progress);
+        Approver unused = Approver.over(connection, opened);
+        return new ApproverClient(opened, connection, listener);
+      } catch (RuntimeException | InterruptedException e) {
+        opened.close();
+        throw e;
+      }
+    });
   }
 
   /** Returns the approver's name. */
@@ -175,12 +174,11 @@ public final class ApproverClient implements AutoCloseable {
    * @return {@code DONE} once the refusal counts; {@code PENDING} if more delegates must sign first
    */
   public Outcome refuse(String request, String reason) throws IOException, InterruptedException {
-    return translating(
-        () -> {
-          Approver person = current();
-          Approver.VerifiedRequest asked = person.toDecide(request, Optional.empty());
-          return outcome(Dissents.submit(person, asked, Dissent.REFUSE, reason, listener));
-        });
+    return translating(() -> {
+      Approver person = current();
+      Approver.VerifiedRequest asked = person.toDecide(request, Optional.empty());
+      return outcome(Dissents.submit(person, asked, Dissent.REFUSE, reason, listener));
+    });
   }
 
   /** Closes the card, which erases its key from memory. */
@@ -192,13 +190,12 @@ public final class ApproverClient implements AutoCloseable {
   private ApprovalSheet verify(String request, String copy, Set<String> texts)
       throws IOException, InterruptedException {
     DocumentCheck document = new DocumentCheck(copy, /* full= */ true).confirming(texts);
-    return translating(
-        () -> {
-          Approver person = current();
-          Approver.VerifiedRequest asked = person.toDecide(request, Optional.empty());
-          return new ApprovalSheet(
-              this, PreparedApproval.of(person, asked, document, Optional.empty()));
-        });
+    return translating(() -> {
+      Approver person = current();
+      Approver.VerifiedRequest asked = person.toDecide(request, Optional.empty());
+      return new ApprovalSheet(
+          this, PreparedApproval.of(person, asked, document, Optional.empty()));
+    });
   }
 
   /**

@@ -70,13 +70,12 @@ public final class CountersignClient implements AutoCloseable {
     return access.ring().keys().stream()
         .filter(key -> !key.deleted() && !key.name().equals(RingRecord.SWA))
         .filter(key -> KeyType.of(key) == KeyType.RSA)
-        .map(
-            key ->
-                new RingKey(
-                    key.name(),
-                    key.publicKey(),
-                    key.record().purposes().names(),
-                    access.ring().added(key)))
+        .map(key ->
+            new RingKey(
+                key.name(),
+                key.publicKey(),
+                key.record().purposes().names(),
+                access.ring().added(key)))
         .toList();
   }
 
@@ -191,10 +190,9 @@ public final class CountersignClient implements AutoCloseable {
             options.note(),
             time -> {
               Prepared first = signing.prepare(time);
-              retries.trial(
-                  () ->
-                      signing.rehearse(
-                          output.toAbsolutePath().resolveSibling(""), /* authority= */ true));
+              retries.trial(() ->
+                  signing.rehearse(
+                      output.toAbsolutePath().resolveSibling(""), /* authority= */ true));
               return List.of(first);
             },
             items -> access.request(key, items.get(0), options));
@@ -204,14 +202,13 @@ public final class CountersignClient implements AutoCloseable {
             seen -> {},
             signed -> {
               signer.requireBeforeWriting();
-              retries.run(
-                  () -> {
-                    try (StagedFile staged = StagedFile.beside(output)) {
-                      signing.attach(pending.items().get(0), signed.signatures(), staged.path());
-                      staged.executableLike(signing.original());
-                      staged.create();
-                    }
-                  });
+              retries.run(() -> {
+                try (StagedFile staged = StagedFile.beside(output)) {
+                  signing.attach(pending.items().get(0), signed.signatures(), staged.path());
+                  staged.executableLike(signing.original());
+                  staged.create();
+                }
+              });
             })
         .result();
   }

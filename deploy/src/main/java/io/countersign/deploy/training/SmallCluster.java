@@ -144,46 +144,42 @@ final class SmallCluster {
   }
 
   private static Behavior<Void> receiving(CountDownLatch arrived) {
-    return Behaviors.setup(
-        context -> {
-          context.spawn(
-              Behaviors.receiveMessage(
-                  message -> {
-                    arrived.countDown();
-                    return Behaviors.same();
-                  }),
-              Post.PARTY);
-          return Behaviors.empty();
-        });
+    return Behaviors.setup(context -> {
+      context.spawn(
+          Behaviors.receiveMessage(message -> {
+            arrived.countDown();
+            return Behaviors.same();
+          }),
+          Post.PARTY);
+      return Behaviors.empty();
+    });
   }
 
   /**
    * @param listed counted down when the sender has joined the cluster
    */
   private static Behavior<Void> sending(Endpoint receiver, CountDownLatch listed) {
-    return Behaviors.setup(
-        context -> {
-          Cluster.get(context.getSystem()).registerOnMemberUp(listed::countDown);
-          Outbox outbox =
-              Post.outbox(
-                  context.spawn(
-                      Post.create(
-                          NAME,
-                          Map.of(
-                              NAME, AddressFromURIString.parse("akka://" + NAME + "@" + receiver))),
-                      "post"));
-          SealedEnvelope message = message();
-          Cancellable unused =
-              context
-                  .getSystem()
-                  .scheduler()
-                  .scheduleAtFixedRate(
-                      Duration.ZERO,
-                      Duration.ofMillis(200),
-                      () -> outbox.send(NAME, message),
-                      context.getExecutionContext());
-          return Behaviors.empty();
-        });
+    return Behaviors.setup(context -> {
+      Cluster.get(context.getSystem()).registerOnMemberUp(listed::countDown);
+      Outbox outbox =
+          Post.outbox(
+              context.spawn(
+                  Post.create(
+                      NAME,
+                      Map.of(NAME, AddressFromURIString.parse("akka://" + NAME + "@" + receiver))),
+                  "post"));
+      SealedEnvelope message = message();
+      Cancellable unused =
+          context
+              .getSystem()
+              .scheduler()
+              .scheduleAtFixedRate(
+                  Duration.ZERO,
+                  Duration.ofMillis(200),
+                  () -> outbox.send(NAME, message),
+                  context.getExecutionContext());
+      return Behaviors.empty();
+    });
   }
 
   /** Returns an envelope sealed with throwaway keys. It is only transported, never opened. */

@@ -42,11 +42,10 @@ public final class Training {
   public static void main(String[] arguments) throws IOException, InterruptedException {
     // Akka's threads would keep a failed run alive.
     Thread.currentThread()
-        .setUncaughtExceptionHandler(
-            (thread, fault) -> {
-              fault.printStackTrace(System.out);
-              System.exit(1);
-            });
+        .setUncaughtExceptionHandler((thread, fault) -> {
+          fault.printStackTrace(System.out);
+          System.exit(1);
+        });
     FastPrimitives.install();
     Tools tools = Tools.open();
     int loaded = 0;

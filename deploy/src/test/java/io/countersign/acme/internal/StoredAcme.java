@@ -66,17 +66,16 @@ public final class StoredAcme {
     Rows<Order> rows = Order.in(storage);
     return account.orders().keySet().stream()
         .map(id -> rows.find(id).orElseThrow())
-        .map(
-            order ->
-                new Placed(
-                    account.contact(),
-                    order.fixed().names(),
-                    order.status(account, clock.instant()),
-                    order.authorizations().stream()
-                        .flatMap(one -> one.statements().keySet().stream())
-                        .sorted()
-                        .toList(),
-                    order.certificate()))
+        .map(order ->
+            new Placed(
+                account.contact(),
+                order.fixed().names(),
+                order.status(account, clock.instant()),
+                order.authorizations().stream()
+                    .flatMap(one -> one.statements().keySet().stream())
+                    .sorted()
+                    .toList(),
+                order.certificate()))
         .toList();
   }
 }

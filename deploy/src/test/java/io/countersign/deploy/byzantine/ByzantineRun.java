@@ -100,11 +100,10 @@ public final class ByzantineRun {
     System.out.printf(
         "   %s: %d wrong values in %d requests, %d signed, %d faults, %d s%n",
         what, values, requests, signed, faults.size(), (System.nanoTime() - start) / 1_000_000_000);
-    tallies.forEach(
-        (way, tally) ->
-            System.out.printf(
-                "   %-16s %7d values %7d requests, at most %2d attempts, %6d ms%n",
-                way, tally.lies, tally.requests, tally.mostAttempts, tally.slowestMillis));
+    tallies.forEach((way, tally) ->
+        System.out.printf(
+            "   %-16s %7d values %7d requests, at most %2d attempts, %6d ms%n",
+            way, tally.lies, tally.requests, tally.mostAttempts, tally.slowestMillis));
     faults.stream().limit(MOST_FAULTS_SHOWN).forEach(fault -> System.out.println("   " + fault));
     return faults.isEmpty() && values >= wanted;
   }

@@ -90,18 +90,15 @@ public final class LyingDevice {
       Clock clock,
       Path folder,
       int first) {
-    return Behaviors.setup(
-        context -> {
-          LyingDevice device = new LyingDevice(name, keys, vault, outbox, clock, folder, first);
-          return Behaviors.receive(SealedEnvelope.class)
-              .onAnyMessage(
-                  envelope -> {
-                    Arrivals.open(device.opener, envelope)
-                        .ifPresent(one -> device.hear(context, one));
-                    return Behaviors.same();
-                  })
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      LyingDevice device = new LyingDevice(name, keys, vault, outbox, clock, folder, first);
+      return Behaviors.receive(SealedEnvelope.class)
+          .onAnyMessage(envelope -> {
+            Arrivals.open(device.opener, envelope).ifPresent(one -> device.hear(context, one));
+            return Behaviors.same();
+          })
+          .build();
+    });
   }
 
   /** Uses the shares of another dealing, because no process of a real ring has all shares. */
@@ -134,11 +131,10 @@ public final class LyingDevice {
 
   private Behavior<Later> sender() {
     return Behaviors.receive(Later.class)
-        .onAnyMessage(
-            later -> {
-              send(later);
-              return Behaviors.stopped();
-            })
+        .onAnyMessage(later -> {
+          send(later);
+          return Behaviors.stopped();
+        })
         .build();
   }
 

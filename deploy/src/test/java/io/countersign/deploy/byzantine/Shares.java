@@ -23,9 +23,8 @@ record Shares(Map<Family, PublicRecord> records, Map<Family, List<KeyShare>> hel
     Map<Family, List<KeyShare>> held = new HashMap<>();
     dealing
         .records()
-        .forEach(
-            (family, record) ->
-                held.put(family, all(record, i -> dealing.share(family, i).load(Engines.best()))));
+        .forEach((family, record) ->
+            held.put(family, all(record, i -> dealing.share(family, i).load(Engines.best()))));
     return new Shares(dealing.records(), held);
   }
 

@@ -75,9 +75,8 @@ class Trial {
     opening.devices().forEach((name, device) -> devices.put(name, device.copy()));
     opening
         .votes()
-        .forEach(
-            (name, prepare) ->
-                Optional.ofNullable(liars.get(name)).ifPresent(liar -> liar.voted(prepare)));
+        .forEach((name, prepare) ->
+            Optional.ofNullable(liars.get(name)).ifPresent(liar -> liar.voted(prepare)));
     send(opening.sent());
   }
 

@@ -28,7 +28,8 @@ public final class FrameParts {
       """
       {"akka":{"version":"2.8.5","cluster":{"downing-provider-class":"a.B",\
       "split-brain-resolver":{"active-strategy":"keep-majority"},\
-      "typed":{"receptionist":{"distributed-key-count":5}}}}}""";
+      "typed":{"receptionist":{"distributed-key-count":5}}}}}\
+      """;
 
   // Identifiers of Akka's serializers.
   private static final int CLUSTER = 5;

@@ -316,11 +316,10 @@ class Release020SamplesIT {
         .isEqualTo(Optional.ofNullable(cover));
     assertThat(report.findings().devices())
         .hasSize(2)
-        .allSatisfy(
-            device ->
-                assertThat(report.approversOf(device))
-                    .map(Release020SamplesIT::describe)
-                    .containsExactlyInAnyOrder(approvers.split("; ", -1)));
+        .allSatisfy(device ->
+            assertThat(report.approversOf(device))
+                .map(Release020SamplesIT::describe)
+                .containsExactlyInAnyOrder(approvers.split("; ", -1)));
   }
 
   private static String describe(EvidenceReport.Approver approver) {
@@ -486,10 +485,9 @@ class Release020SamplesIT {
     Octets request = Octets.ofHex(samples.text("unlock.id"));
     List<UnlockAnswer> answers =
         Stream.of("bo", "cy")
-            .map(
-                name ->
-                    OffersAtCard.answer(
-                        offer, request, name, CardAgreement.of(samples.card(name)).orElseThrow()))
+            .map(name ->
+                OffersAtCard.answer(
+                    offer, request, name, CardAgreement.of(samples.card(name)).orElseThrow()))
             .toList();
     byte[] root = offer.root(request, answers, samples.keys("amber").agreement());
     for (var file : StoredLock.open(shares("amber").resolve("locked.lock"), root).entrySet()) {
@@ -731,10 +729,8 @@ class Release020SamplesIT {
   void everyNodesLogIsSound() throws IOException {
     assertThat(list(samples.node(""), ".*"))
         .hasSize(6)
-        .allSatisfy(
-            node ->
-                assertThat(run(samples.home(), "audit", "verify", node, "--ring", "team"))
-                    .isZero());
+        .allSatisfy(node ->
+            assertThat(run(samples.home(), "audit", "verify", node, "--ring", "team")).isZero());
   }
 
   @Test

@@ -201,13 +201,12 @@ class Release030SamplesIT {
         .containsExactly(2, "Ed25519", "Release 2.4");
     assertThat(report.findings().devices())
         .hasSize(2)
-        .allSatisfy(
-            device ->
-                assertThat(report.approversOf(device))
-                    .extracting(EvidenceReport.Approver::name, EvidenceReport.Approver::comments)
-                    .containsExactlyInAnyOrder(
-                        tuple("dee", Map.of("dee", "Checked the tag")),
-                        tuple("eve", Map.of("bo", "Eve is away"))));
+        .allSatisfy(device ->
+            assertThat(report.approversOf(device))
+                .extracting(EvidenceReport.Approver::name, EvidenceReport.Approver::comments)
+                .containsExactlyInAnyOrder(
+                    tuple("dee", Map.of("dee", "Checked the tag")),
+                    tuple("eve", Map.of("bo", "Eve is away"))));
   }
 
   @Test
@@ -251,7 +250,14 @@ class Release030SamplesIT {
     String state = "runner/rings/team/client/ring.state";
     Path file = samples.file("short");
     Object[] verify = {
-      "verify", file, file + ".sig", "--evidence", file + ".evidence", "--ring", samples.file(state), "--require=key=main"
+      "verify",
+      file,
+      file + ".sig",
+      "--evidence",
+      file + ".evidence",
+      "--ring",
+      samples.file(state),
+      "--require=key=main"
     };
 
     assertThat(RingState.decodeTrusted(samples.bytes(state)).hash()).isEqualTo(ring.hash());
@@ -385,10 +391,8 @@ class Release030SamplesIT {
   void everyNodesLogIsSound() throws IOException {
     assertThat(list(samples.node(""), ".*"))
         .hasSize(8)
-        .allSatisfy(
-            node ->
-                assertThat(run(samples.home(), "audit", "verify", node, "--ring", "team"))
-                    .isZero());
+        .allSatisfy(node ->
+            assertThat(run(samples.home(), "audit", "verify", node, "--ring", "team")).isZero());
   }
 
   /** Verifies the document's signature and evidence. */

@@ -100,10 +100,8 @@ class Release050SamplesIT {
     Ring pinned = RingState.decodeTrusted(samples.bytes("team.state"));
 
     assertThat(pinned.keys())
-        .filteredOn(
-            key ->
-                key.families().values().stream()
-                    .anyMatch(one -> KeyEpochs.usesOffsets(pinned, one)))
+        .filteredOn(key ->
+            key.families().values().stream().anyMatch(one -> KeyEpochs.usesOffsets(pinned, one)))
         .map(Ring.KeySet::name)
         .containsExactly("main");
     assertThat(RingState.encode(ring)).isEqualTo(samples.bytes("team.state"));
@@ -194,7 +192,8 @@ class Release050SamplesIT {
     "team, rebuilt, rebuilt.sig, rebuilders=2, built",
     "local, early, early.sig, in-person=ada, main"
   })
-  void evidenceMeetsItsDemand(String name, String document, String signature, String demand, String key) {
+  void evidenceMeetsItsDemand(
+      String name, String document, String signature, String demand, String key) {
     Path file = samples.file(signature);
 
     assertThat(

@@ -143,15 +143,14 @@ class Release060SamplesIT {
   void evidenceSaysHowManyCompared(
       String document, String signature, String evidence, String key, int count) {
     assertThat(List.of(count, count + 1))
-        .map(
-            demand ->
-                inTeam(
-                    "verify",
-                    samples.file(document),
-                    samples.file(signature),
-                    "--evidence=" + samples.file(evidence),
-                    "--require=key=" + key,
-                    "--require=compared=" + demand))
+        .map(demand ->
+            inTeam(
+                "verify",
+                samples.file(document),
+                samples.file(signature),
+                "--evidence=" + samples.file(evidence),
+                "--require=key=" + key,
+                "--require=compared=" + demand))
         .containsExactly(0, 14);
   }
 

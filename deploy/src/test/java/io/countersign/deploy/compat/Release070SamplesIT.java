@@ -106,15 +106,14 @@ class Release070SamplesIT {
   })
   void oneSignatureVerifiesWithEitherEvidence(String file, String ending, String evidence) {
     assertThat(List.of(2, 3))
-        .map(
-            demand ->
-                inTeam(
-                    "verify",
-                    samples.file("dist/" + file),
-                    samples.file("finished/signed/" + file + ending),
-                    "--evidence=" + samples.file(evidence),
-                    "--require=key=" + (ending.equals(".minisig") ? "minisign" : "packages"),
-                    "--require=compared=" + demand))
+        .map(demand ->
+            inTeam(
+                "verify",
+                samples.file("dist/" + file),
+                samples.file("finished/signed/" + file + ending),
+                "--evidence=" + samples.file(evidence),
+                "--require=key=" + (ending.equals(".minisig") ? "minisign" : "packages"),
+                "--require=compared=" + demand))
         .containsExactly(0, 14);
   }
 

@@ -159,14 +159,9 @@ final class Custodies {
     ReshareOrder order = ReshareOrder.pending(ring, TestRing.MAIN, Scene.NOW).orElseThrow();
     List<SignedKey> keys =
         People.DEVICES.stream()
-            .map(
-                device ->
-                    SignedKey.sign(
-                        order,
-                        1,
-                        device,
-                        SubShareKey.generate(Engines.best()).spki(),
-                        signer(device)))
+            .map(device ->
+                SignedKey.sign(
+                    order, 1, device, SubShareKey.generate(Engines.best()).spki(), signer(device)))
             .toList();
     Run run = Run.of(ring, order, Run.header(order, 1, People.DEVICES, keys));
     ReshareMessage.Dealt dealt =

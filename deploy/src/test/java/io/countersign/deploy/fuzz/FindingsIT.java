@@ -162,10 +162,8 @@ class FindingsIT {
                     Scene.utf8("A: b\r\n\r\nC: d\r\n\r\n"),
                     "META-INF/A.SF",
                     Scene.DOCUMENT)));
-    assertThatThrownBy(
-            () ->
-                FormatVerifier.named("jar", jar)
-                    .verify(Optional.empty(), SampleKey.PUBLIC, Map.of()))
+    assertThatThrownBy(() ->
+            FormatVerifier.named("jar", jar).verify(Optional.empty(), SampleKey.PUBLIC, Map.of()))
         .isInstanceOfSatisfying(
             FormatException.class,
             e -> assertThat(e.kind()).isEqualTo(FormatException.Kind.BAD_SIGNATURE));

@@ -189,14 +189,13 @@ final class Journals {
             },
             new TreeMap<>(bodies)
                 .entrySet().stream()
-                    .map(
-                        one ->
-                            Scene.utf8(
-                                LogRecord.of(
-                                        Scene.NOW,
-                                        LogEntry.of(
-                                            one.getKey(), Scene.REQUEST.id().hex(), one.getValue()))
-                                    .line()))
+                    .map(one ->
+                        Scene.utf8(
+                            LogRecord.of(
+                                    Scene.NOW,
+                                    LogEntry.of(
+                                        one.getKey(), Scene.REQUEST.id().hex(), one.getValue()))
+                                .line()))
                     .toArray(byte[][]::new))
         .refusing(IllegalArgumentException.class);
   }

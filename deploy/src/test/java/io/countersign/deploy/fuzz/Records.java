@@ -85,37 +85,28 @@ final class Records {
             RingChange.of(ring).put(new TestResharing(Scene.MEMORY).newDevice("device-4")),
             RingChange.of(ring).custody(all -> all.with(copy)),
             RingChange.of(ring).custody(all -> all.withUnlock(main, Custody.Storage.ARMING)),
-            policy(
-                all ->
-                    all.with(
-                        new AccessPolicy.Key(
-                            main, Map.of("device-1", 3), false, true, true, true))),
-            policy(
-                all ->
-                    all.with(
-                        new AccessPolicy.Requester(
-                            TestRing.REQUESTER, "ada", List.of(main, RingRecord.SWA)))),
-            policy(
-                all ->
-                    all.withClasses(
-                        List.of(
-                            new AccessPolicy.LocalClass("legal", "device-1", 2, List.of(main))))),
+            policy(all ->
+                all.with(
+                    new AccessPolicy.Key(main, Map.of("device-1", 3), false, true, true, true))),
+            policy(all ->
+                all.with(
+                    new AccessPolicy.Requester(
+                        TestRing.REQUESTER, "ada", List.of(main, RingRecord.SWA)))),
+            policy(all ->
+                all.withClasses(
+                    List.of(new AccessPolicy.LocalClass("legal", "device-1", 2, List.of(main))))),
             policy(
                 all -> all.with(new Software(List.of(new Software.Build(HASH, "1.2.3", HASH, 9))))),
-            policy(
-                all ->
-                    all.services(
-                        services ->
-                            services
-                                .with(
-                                    new Services.Domain("live", false, People.UNWRAP_KEY, HASH, 1))
-                                .with(
-                                    new Services.Engine(
-                                        "hsm", "live", Services.Engine.PKCS11, HASH, false))
-                                .with(
-                                    new Services.Export(
-                                        "live", "cards", 1, HASH, Scene.NOW.getEpochSecond() + 60),
-                                    0))))
+            policy(all ->
+                all.services(services ->
+                    services
+                        .with(new Services.Domain("live", false, People.UNWRAP_KEY, HASH, 1))
+                        .with(
+                            new Services.Engine("hsm", "live", Services.Engine.PKCS11, HASH, false))
+                        .with(
+                            new Services.Export(
+                                "live", "cards", 1, HASH, Scene.NOW.getEpochSecond() + 60),
+                            0))))
         .map(change -> frame(TestPeople.draft(ring, change)).get("changes").asText())
         .map(Scene::utf8)
         .toArray(byte[][]::new);
@@ -151,10 +142,8 @@ final class Records {
     Ring owned = ring.snapshot();
     People.CARDS.take(
         owned,
-        policy(
-            all ->
-                all.with(
-                    new AccessPolicy.Key(TestRing.MAIN, Map.of(), false, false, false, true))));
+        policy(all ->
+            all.with(new AccessPolicy.Key(TestRing.MAIN, Map.of(), false, false, false, true))));
     RingChange wider = People.CARDS.add(RingChange.of(owned), "fay", People.DEVICES);
     Jws.Unsigned good =
         OwnerConsent.needed(owned, wider.configuration(Scene.NOW)).get(0).unsigned();

@@ -141,13 +141,13 @@ engines = [ { name = a, kind = software, key-file = secret }, { name = b, librar
   private static String policy(String mechanism) {
     String ops = String.join(", ", operations(mechanism));
     return """
-        domain = test
-        serial = 1
-        groups { app = ["local:app"] }
-        types { doc { max-size = 2 MiB } }
-        labels { %1$s { mechanism = %2$s }, %1$s-raw { mechanism = %2$s } }
-        rules = [ %3$s, %4$s ]
-        """
+    domain = test
+    serial = 1
+    groups { app = ["local:app"] }
+    types { doc { max-size = 2 MiB } }
+    labels { %1$s { mechanism = %2$s }, %1$s-raw { mechanism = %2$s } }
+    rules = [ %3$s, %4$s ]
+    """
         .formatted(
             label(mechanism),
             mechanism,

@@ -131,16 +131,15 @@ public final class SecretScan {
     try (InputStream in = Files.newInputStream(file)) {
       all = search.find(in);
     }
-    all.forEach(
-        (what, places) -> {
-          found.add(what.secret().kind());
-          System.out.printf(
-              "   found %s: %d pieces in %s%s, first at %s%n",
-              what,
-              places.size(),
-              file.getFileName(),
-              regions.distinct(places),
-              regions.place(places.get(0)));
-        });
+    all.forEach((what, places) -> {
+      found.add(what.secret().kind());
+      System.out.printf(
+          "   found %s: %d pieces in %s%s, first at %s%n",
+          what,
+          places.size(),
+          file.getFileName(),
+          regions.distinct(places),
+          regions.place(places.get(0)));
+    });
   }
 }

@@ -36,16 +36,15 @@ class CheckTableIT {
     assertThat(scripts(scenarios))
         .filteredOn(name -> Files.isDirectory(scenarios.resolve(name)))
         .isNotEmpty()
-        .allSatisfy(
-            name -> {
-              assertThat(checksOfAll()).contains("scenario " + name);
-              Matcher steps =
-                  Pattern.compile("(?m)^steps=\\(([^)]+)")
-                      .matcher(Files.readString(scenarios.resolve(name + ".sh")));
-              assertThat(steps.find()).isTrue();
-              assertThat(steps.group(1).strip().split("\\s+", -1))
-                  .hasSameElementsAs(scripts(scenarios.resolve(name)));
-            });
+        .allSatisfy(name -> {
+          assertThat(checksOfAll()).contains("scenario " + name);
+          Matcher steps =
+              Pattern.compile("(?m)^steps=\\(([^)]+)")
+                  .matcher(Files.readString(scenarios.resolve(name + ".sh")));
+          assertThat(steps.find()).isTrue();
+          assertThat(steps.group(1).strip().split("\\s+", -1))
+              .hasSameElementsAs(scripts(scenarios.resolve(name)));
+        });
   }
 
   /** Returns the checks that {@code .ci/run --all} runs. */

@@ -73,14 +73,13 @@ class ManualIT {
     assertThat(Links.pages(README, DOCS))
         .filteredOn(page -> page.startsWith(DOCS.resolve("guides")))
         .isNotEmpty()
-        .allSatisfy(
-            guide -> {
-              String text = Files.readString(guide);
-              assertThat(text.lines()).contains("```console", "## Check");
-              assertThat(scripts.indexOf(guide.getFileName().toString()))
-                  .withFailMessage("no script of deploy/acceptance follows it")
-                  .isNotNegative();
-            });
+        .allSatisfy(guide -> {
+          String text = Files.readString(guide);
+          assertThat(text.lines()).contains("```console", "## Check");
+          assertThat(scripts.indexOf(guide.getFileName().toString()))
+              .withFailMessage("no script of deploy/acceptance follows it")
+              .isNotNegative();
+        });
   }
 
   @Test
@@ -176,12 +175,11 @@ class ManualIT {
 
     assertThat(rows)
         .isNotEmpty()
-        .allSatisfy(
-            row ->
-                assertThat(all("`([^`]+)`", row.substring(row.lastIndexOf('|'))))
-                    .as(row)
-                    .isNotEmpty()
-                    .isSubsetOf(run));
+        .allSatisfy(row ->
+            assertThat(all("`([^`]+)`", row.substring(row.lastIndexOf('|'))))
+                .as(row)
+                .isNotEmpty()
+                .isSubsetOf(run));
   }
 
   @Test

@@ -24,32 +24,29 @@ final class HostileCoordinator {
 
   static Behavior<SealedEnvelope> create(
       String name, NodeKeys keys, Outbox outbox, Clock clock, Path folder) {
-    return Behaviors.setup(
-        context -> {
-          BlockingQueue<EnvelopeOpener.Opened> answers = new LinkedBlockingQueue<>();
-          EnvelopeOpener opener =
-              new EnvelopeOpener(
-                  name,
-                  keys.ring(),
-                  Set.of(Role.DEVICE, Role.AGENTS, Role.MESSAGE_SERVER),
-                  keys.agreement(),
-                  clock);
-          WholeCluster cluster = new WholeCluster(context.getSystem(), keys.ring());
-          HostileScript script =
-              new HostileScript(name, keys, outbox, cluster, clock, folder, answers);
-          Thread thread = new Thread(script, "hostile");
-          thread.setDaemon(true);
-          thread.start();
-          return Behaviors.receive(SealedEnvelope.class)
-              .onAnyMessage(
-                  message -> {
-                    // A message server's status is not a reply from its device.
-                    Arrivals.open(opener, message)
-                        .filter(one -> !(one.message() instanceof ServerProtocol.ServerState))
-                        .ifPresent(answers::add);
-                    return Behaviors.same();
-                  })
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      BlockingQueue<EnvelopeOpener.Opened> answers = new LinkedBlockingQueue<>();
+      EnvelopeOpener opener =
+          new EnvelopeOpener(
+              name,
+              keys.ring(),
+              Set.of(Role.DEVICE, Role.AGENTS, Role.MESSAGE_SERVER),
+              keys.agreement(),
+              clock);
+      WholeCluster cluster = new WholeCluster(context.getSystem(), keys.ring());
+      HostileScript script = new HostileScript(name, keys, outbox, cluster, clock, folder, answers);
+      Thread thread = new Thread(script, "hostile");
+      thread.setDaemon(true);
+      thread.start();
+      return Behaviors.receive(SealedEnvelope.class)
+          .onAnyMessage(message -> {
+            // A message server's status is not a reply from its device.
+            Arrivals.open(opener, message)
+                .filter(one -> !(one.message() instanceof ServerProtocol.ServerState))
+                .ifPresent(answers::add);
+            return Behaviors.same();
+          })
+          .build();
+    });
   }
 }

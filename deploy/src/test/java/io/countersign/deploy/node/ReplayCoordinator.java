@@ -30,32 +30,30 @@ final class ReplayCoordinator {
    */
   static Behavior<SealedEnvelope> create(
       String name, NodeKeys keys, Outbox outbox, Clock clock, Path folder, int tries, long seed) {
-    return Behaviors.setup(
-        context -> {
-          BlockingQueue<Heard> heard = new LinkedBlockingQueue<>();
-          EnvelopeOpener opener =
-              new EnvelopeOpener(
-                  name,
-                  keys.ring(),
-                  Set.of(Role.DEVICE, Role.AGENTS, Role.MESSAGE_SERVER),
-                  keys.agreement(),
-                  clock);
-          WholeCluster cluster = new WholeCluster(context.getSystem(), keys.ring());
-          ReplayScript script =
-              new ReplayScript(name, keys, outbox, cluster, clock, folder, heard, tries, seed);
-          Thread thread = new Thread(script, "replay");
-          thread.setDaemon(true);
-          thread.start();
-          return Behaviors.receive(SealedEnvelope.class)
-              .onAnyMessage(
-                  message -> {
-                    // A message server's status is not a reply from its device.
-                    Arrivals.open(opener, message)
-                        .filter(one -> !(one.message() instanceof ServerProtocol.ServerState))
-                        .ifPresent(one -> heard.add(new Heard(one, message)));
-                    return Behaviors.same();
-                  })
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      BlockingQueue<Heard> heard = new LinkedBlockingQueue<>();
+      EnvelopeOpener opener =
+          new EnvelopeOpener(
+              name,
+              keys.ring(),
+              Set.of(Role.DEVICE, Role.AGENTS, Role.MESSAGE_SERVER),
+              keys.agreement(),
+              clock);
+      WholeCluster cluster = new WholeCluster(context.getSystem(), keys.ring());
+      ReplayScript script =
+          new ReplayScript(name, keys, outbox, cluster, clock, folder, heard, tries, seed);
+      Thread thread = new Thread(script, "replay");
+      thread.setDaemon(true);
+      thread.start();
+      return Behaviors.receive(SealedEnvelope.class)
+          .onAnyMessage(message -> {
+            // A message server's status is not a reply from its device.
+            Arrivals.open(opener, message)
+                .filter(one -> !(one.message() instanceof ServerProtocol.ServerState))
+                .ifPresent(one -> heard.add(new Heard(one, message)));
+            return Behaviors.same();
+          })
+          .build();
+    });
   }
 }

@@ -85,15 +85,10 @@ public final class PlantedBugs {
   private static URL[] libraryJars() {
     return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
         .filter(entry -> entry.endsWith(".jar"))
-        .filter(
-            entry ->
-                MODULES.stream()
-                    .noneMatch(
-                        m ->
-                            Path.of(entry)
-                                .getFileName()
-                                .toString()
-                                .startsWith(m.replace('/', '-') + "-0")))
+        .filter(entry ->
+            MODULES.stream()
+                .noneMatch(m ->
+                    Path.of(entry).getFileName().toString().startsWith(m.replace('/', '-') + "-0")))
         .map(entry -> url(Path.of(entry)))
         .toArray(URL[]::new);
   }
@@ -246,10 +241,9 @@ public final class PlantedBugs {
 
   private List<Path> projectClasses() {
     return MODULES.stream()
-        .flatMap(
-            m ->
-                Stream.of(
-                    root.resolve(m + "/target/classes"), root.resolve(m + "/target/test-classes")))
+        .flatMap(m ->
+            Stream.of(
+                root.resolve(m + "/target/classes"), root.resolve(m + "/target/test-classes")))
         .filter(Files::isDirectory)
         .toList();
   }

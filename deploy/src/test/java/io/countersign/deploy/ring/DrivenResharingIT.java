@@ -87,13 +87,12 @@ class DrivenResharingIT {
     importKey();
     Ring.KeySet main = ring.key(TestRing.MAIN).orElseThrow();
     PublicRecord sharing = main.sharing(SigningMode.PARALLEL).orElseThrow();
-    devices.forEach(
-        (name, device) ->
-            device.shares.put(
-                sharing.keyId(),
-                made.dealing(TestRing.MAIN)
-                    .share(sharing.family(), main.indexOf(name).orElseThrow())
-                    .load(Engines.best())));
+    devices.forEach((name, device) ->
+        device.shares.put(
+            sharing.keyId(),
+            made.dealing(TestRing.MAIN)
+                .share(sharing.family(), main.indexOf(name).orElseThrow())
+                .load(Engines.best())));
     locked = KEY;
     admin.takeInVersion4(ring, RingChange.of(ring).refresh(KEY).refresh(TestRing.MAIN));
     run(Integer.MAX_VALUE);
@@ -127,11 +126,10 @@ class DrivenResharingIT {
     assertThat(view.orders()).isEmpty();
     assertThat(view.keys()).allMatch(key -> key.undestroyed().isEmpty());
     KeyId current = ring.key(KEY).orElseThrow().families().values().iterator().next().keyId();
-    devices.forEach(
-        (name, device) ->
-            assertThat(device.shares.keySet())
-                .containsExactlyElementsOf(
-                    List.of(names).contains(name) ? List.of(current) : List.of()));
+    devices.forEach((name, device) ->
+        assertThat(device.shares.keySet())
+            .containsExactlyElementsOf(
+                List.of(names).contains(name) ? List.of(current) : List.of()));
   }
 
   private CustodyDriver newDriver() {

@@ -11,8 +11,8 @@ import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.OidcSession;
 import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.admin.internal.signing.Demands;
-import io.countersign.admin.internal.signing.ListSigning;
 import io.countersign.admin.internal.signing.KnownOpenPgpKeys;
+import io.countersign.admin.internal.signing.ListSigning;
 import io.countersign.admin.internal.signing.ListVerification;
 import io.countersign.admin.internal.signing.ListedFiles;
 import io.countersign.admin.internal.signing.RawJob;
@@ -86,9 +86,9 @@ class LargeListIT {
     }
     String text =
         """
-    from = "DIR/dist", to = "DIR/signed", evidence = "DIR/evidence", signed-paths = true
-    sign = [ { files = "*", key = main, as = openpgp } ]
-    """;
+        from = "DIR/dist", to = "DIR/signed", evidence = "DIR/evidence", signed-paths = true
+        sign = [ { files = "*", key = main, as = openpgp } ]
+        """;
     ListedFiles files =
         ListedFiles.of(
             SigningList.read(

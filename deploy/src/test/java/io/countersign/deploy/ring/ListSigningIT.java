@@ -155,8 +155,7 @@ class ListSigningIT {
     return sign(files, /* force= */ false);
   }
 
-  private ListVerification.Result verify(ListedFiles files, String... demands)
-      throws IOException {
+  private ListVerification.Result verify(ListedFiles files, String... demands) throws IOException {
     return new ListVerification(
             files, TrustAnchor.of(ring.made.pin()), new Demands(List.of(demands)))
         .run(new KnownOpenPgpKeys(folder.resolve("home")));
@@ -433,9 +432,8 @@ class ListSigningIT {
         ToBeSigned.of("a", "document", SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, new byte[] {1});
     List<ReleaseRequests.Part> parts =
         Stream.of(bytes, bytes.withPurpose(secondPurpose))
-            .map(
-                one ->
-                    new ReleaseRequests.Part("main", Map::of, time -> List.of(new Prepared(one))))
+            .map(one ->
+                new ReleaseRequests.Part("main", Map::of, time -> List.of(new Prepared(one))))
             .toList();
     return ReleaseRequests.open(
         ring.access,

@@ -168,15 +168,14 @@ class LostNodeTest {
     List<Case> all = new ArrayList<>();
     for (String mode : List.of("parallel", "serial")) {
       new TreeMap<>(honest(mode))
-          .forEach(
-              (node, messages) -> {
-                for (int point = 1; point <= messages; point++) {
-                  all.add(new Case(mode, new Loss(node, point, true)));
-                  if (!node.equals(TestRing.COORDINATOR)) {
-                    all.add(new Case(mode, new Loss(node, point, false)));
-                  }
-                }
-              });
+          .forEach((node, messages) -> {
+            for (int point = 1; point <= messages; point++) {
+              all.add(new Case(mode, new Loss(node, point, true)));
+              if (!node.equals(TestRing.COORDINATOR)) {
+                all.add(new Case(mode, new Loss(node, point, false)));
+              }
+            }
+          });
     }
     // Run cases concurrently, because many spend their time waiting for a timeout.
     return chosen(all).stream().map(c -> Map.entry(c, pool.submit(running(c)))).toList().stream()
@@ -335,9 +334,8 @@ class LostNodeTest {
 
     private Reply show(Duration waitFor) throws Exception {
       return await(
-          ask(
-              replyTo ->
-                  new CoordinatorCommand.Show(request.id(), TestRing.REQUESTER, waitFor, replyTo)));
+          ask(replyTo ->
+              new CoordinatorCommand.Show(request.id(), TestRing.REQUESTER, waitFor, replyTo)));
     }
 
     private static Reply await(CompletionStage<Reply> reply)

@@ -64,13 +64,12 @@ final class NodeFiles {
       for (Ring.Party node : ring.ring().parties(Role.AGENTS)) {
         ring.ring()
             .agentsAt(node.name())
-            .forEach(
-                agent ->
-                    Card.create(
-                        files.card(agent.name()),
-                        agent.name(),
-                        PIN.toCharArray(),
-                        ring.card(agent.name())));
+            .forEach(agent ->
+                Card.create(
+                    files.card(agent.name()),
+                    agent.name(),
+                    PIN.toCharArray(),
+                    ring.card(agent.name())));
       }
     } finally {
       PIN_COSTS.forEach(System::clearProperty);
@@ -105,53 +104,51 @@ final class NodeFiles {
 
   /** Returns a device that opens its log when the actor starts. */
   Behavior<SealedEnvelope> device(String name, Path logs, Outbox outbox) {
-    return Behaviors.setup(
-        context ->
-            SigningDevice.create(
-                new DeviceSetup(
-                    name,
-                    ring.ring(),
-                    ring.identity(name),
-                    ring.agreement(name),
-                    DealtVault.of(ring, index(name)),
-                    DealtVault.SAME_SHARES,
-                    DeviceLog.open(logs.resolve(name), name, ring.identity(name), clock),
-                    outbox,
-                    clock,
-                    new SecureRandom(),
-                    DeviceLimits.DEFAULT,
-                    Gate.ALWAYS,
-                    next -> {})));
+    return Behaviors.setup(context ->
+        SigningDevice.create(
+            new DeviceSetup(
+                name,
+                ring.ring(),
+                ring.identity(name),
+                ring.agreement(name),
+                DealtVault.of(ring, index(name)),
+                DealtVault.SAME_SHARES,
+                DeviceLog.open(logs.resolve(name), name, ring.identity(name), clock),
+                outbox,
+                clock,
+                new SecureRandom(),
+                DeviceLimits.DEFAULT,
+                Gate.ALWAYS,
+                next -> {})));
   }
 
   /** Returns an approvers' node that opens its cards and log when the actor starts. */
   Behavior<SealedEnvelope> agents(String name, Path logs, Outbox outbox) {
-    return Behaviors.setup(
-        context -> {
-          List<AgentSetup.Seat> seats =
-              ring.ring().agentsAt(name).stream()
-                  .map(agent -> Card.open(card(agent.name()), agent.name(), PIN.toCharArray()))
-                  .map(card -> new AgentSetup.Seat(card, AgentPolicy.AUTO))
-                  .toList();
-          ApprovalHistory history = new ApprovalHistory(AgentLimits.DEFAULT, clock);
-          NodeLog log = NodeLog.open(logs.resolve(name), owner(name), clock, history);
-          return AgentNode.create(
-              new AgentSetup(
-                  name,
-                  ring.ring(),
-                  ring.identity(name),
-                  ring.agreement(name),
-                  seats,
-                  List.of(),
-                  log,
-                  history,
-                  outbox,
-                  clock,
-                  new SecureRandom(),
-                  () -> 4096,
-                  AgentLimits.DEFAULT,
-                  next -> {}));
-        });
+    return Behaviors.setup(context -> {
+      List<AgentSetup.Seat> seats =
+          ring.ring().agentsAt(name).stream()
+              .map(agent -> Card.open(card(agent.name()), agent.name(), PIN.toCharArray()))
+              .map(card -> new AgentSetup.Seat(card, AgentPolicy.AUTO))
+              .toList();
+      ApprovalHistory history = new ApprovalHistory(AgentLimits.DEFAULT, clock);
+      NodeLog log = NodeLog.open(logs.resolve(name), owner(name), clock, history);
+      return AgentNode.create(
+          new AgentSetup(
+              name,
+              ring.ring(),
+              ring.identity(name),
+              ring.agreement(name),
+              seats,
+              List.of(),
+              log,
+              history,
+              outbox,
+              clock,
+              new SecureRandom(),
+              () -> 4096,
+              AgentLimits.DEFAULT,
+              next -> {}));
+    });
   }
 
   /** Opens the coordinator's log. */

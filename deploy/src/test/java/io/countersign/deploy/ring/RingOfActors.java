@@ -131,9 +131,8 @@ final class RingOfActors {
   }
 
   static Behavior<Message> create(Plan plan, ActorRef<Event> events) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(timers -> new RingOfActors(context, timers, plan, events).open()));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new RingOfActors(context, timers, plan, events).open()));
   }
 
   private Behavior<Message> open() {
@@ -192,28 +191,26 @@ final class RingOfActors {
 
   private Behavior<SealedEnvelope> coordinator(String name, int life, Outbox outbox) {
     ActorRef<Message> self = context.getSelf();
-    return Behaviors.setup(
-        child -> {
-          CoordinatorSetup setup =
-              new CoordinatorSetup(
-                  name,
-                  plan.files().ring().ring(),
-                  plan.files().ring().identity(name)::sign,
-                  plan.files().ring().agreement(name),
-                  outbox,
-                  Clock.systemUTC(),
-                  new SecureRandom(),
-                  plan.requests(),
-                  plan.files().coordinator(name, plan.logs()),
-                  plan.limits(),
-                  next -> {},
-                  false);
-          ActorRef<CoordinatorCommand> started =
-              child.spawn(Coordinator.create(setup), "coordinator");
-          child.watch(started);
-          self.tell(new Serves(life, started));
-          return Coordinator.mailbox(started);
-        });
+    return Behaviors.setup(child -> {
+      CoordinatorSetup setup =
+          new CoordinatorSetup(
+              name,
+              plan.files().ring().ring(),
+              plan.files().ring().identity(name)::sign,
+              plan.files().ring().agreement(name),
+              outbox,
+              Clock.systemUTC(),
+              new SecureRandom(),
+              plan.requests(),
+              plan.files().coordinator(name, plan.logs()),
+              plan.limits(),
+              next -> {},
+              false);
+      ActorRef<CoordinatorCommand> started = child.spawn(Coordinator.create(setup), "coordinator");
+      child.watch(started);
+      self.tell(new Serves(life, started));
+      return Coordinator.mailbox(started);
+    });
   }
 
   private Behavior<Message> onCarry(Carry carried) {

@@ -180,12 +180,11 @@ class RoundTripsIT {
   @Test
   void aCoordinatorThatRejectsAConditionGetsNoMore() throws Exception {
     sign("a", SigningOptions.DEFAULT);
-    mishaps.add(
-        api ->
-            request ->
-                api.to(
-                    request.withEntity(
-                        ContentTypes.APPLICATION_JSON, "{\"request\":\"x\",\"unknown\":0}")));
+    mishaps.add(api ->
+        request ->
+            api.to(
+                request.withEntity(
+                    ContentTypes.APPLICATION_JSON, "{\"request\":\"x\",\"unknown\":0}")));
 
     assertThat(sign("b", SigningOptions.DEFAULT)).endsWith(SUBMIT, RECORD, SUBMIT);
     assertThat(sign("c", SigningOptions.DEFAULT)).containsExactly(RECORD, SUBMIT);

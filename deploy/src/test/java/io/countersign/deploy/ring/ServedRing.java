@@ -91,11 +91,10 @@ final class ServedRing implements AutoCloseable {
       throws Exception {
     ActorRef<CoordinatorCommand> coordinator =
         kit.spawn(
-            Behaviors.receiveMessage(
-                command -> {
-                  ring.tell(new RingOfActors.Tell(command));
-                  return Behaviors.same();
-                }));
+            Behaviors.receiveMessage(command -> {
+              ring.tell(new RingOfActors.Tell(command));
+              return Behaviors.same();
+            }));
     HttpSetup setup =
         new HttpSetup(
             TestRing.COORDINATOR,

@@ -244,10 +244,9 @@ class UnwrapIT {
         .hasMessageContaining("gains or loses");
     RingChange consent = RingChange.of(ring.ring()).policy(p -> p.with(UnwrapRing.settings(true)));
     assertThatThrownBy(() -> ring.take(consent)).hasMessageContaining("never signs");
-    assertThatThrownBy(
-            () ->
-                WrappedSecret.wrap(
-                    ring.ring(), main.name(), "operator", WHAT, SECRET, new SecureRandom()))
+    assertThatThrownBy(() ->
+            WrappedSecret.wrap(
+                ring.ring(), main.name(), "operator", WHAT, SECRET, new SecureRandom()))
         .hasMessageContaining("no key 'main' of purpose unwrap");
   }
 

@@ -252,11 +252,9 @@ final class UnwrapRing implements Unwrapping.Calls {
                       Octets.of(TestRing.freshCertificate(name).getEncoded()).hex(),
                       "",
                       false))
-              .policy(
-                  p ->
-                      p.with(new AccessPolicy.Requester(name, "", List.of(KEY)))
-                          .services(
-                              s -> s.with(domain).with(new Services.Node(name, domain.name())))));
+              .policy(p ->
+                  p.with(new AccessPolicy.Requester(name, "", List.of(KEY)))
+                      .services(s -> s.with(domain).with(new Services.Node(name, domain.name())))));
       requester = name;
       identity = IdentitySigner.fromPem(pair.pkcs8Pem());
     }

@@ -230,7 +230,8 @@ class WholeReleaseIT {
   void aListOfAnotherHashIsNotTakenForAStaleOne() throws Exception {
     release.write("signed/B2SUMS", ("0".repeat(128) + "  app.exe\n").getBytes(UTF_8));
     release.writeList(
-        SECOND, new String(release.read(SECOND), UTF_8).replace("SHA256SUMS", "SHA256SUMS, B2SUMS"));
+        SECOND,
+        new String(release.read(SECOND), UTF_8).replace("SHA256SUMS", "SHA256SUMS, B2SUMS"));
     release.sign(SECOND);
 
     assertThat(verdict(SECOND)).isEmpty();

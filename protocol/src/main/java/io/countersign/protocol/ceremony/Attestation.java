@@ -85,11 +85,10 @@ record Attestation(String manufacturer, String model, String serial, Octets unit
    * @throws EvidenceException {@code ceremony:manufacturer}
    */
   void addTo(Map<String, Attestation> made, String whose) {
-    made.forEach(
-        (other, known) ->
-            require(
-                !known.unitKey().equals(unitKey),
-                "%s and %s present the same %s".formatted(other, whose, this)));
+    made.forEach((other, known) ->
+        require(
+            !known.unitKey().equals(unitKey),
+            "%s and %s present the same %s".formatted(other, whose, this)));
     made.put(whose, this);
   }
 

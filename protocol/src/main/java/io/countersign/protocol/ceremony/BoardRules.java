@@ -238,10 +238,9 @@ final class BoardRules {
     }
     boolean isLast =
         plan.seats().stream()
-            .allMatch(
-                seat ->
-                    seat.name().equals(next.from())
-                        || board.said(Kind.INSTALLED, 1, seat.name()).isPresent());
+            .allMatch(seat ->
+                seat.name().equals(next.from())
+                    || board.said(Kind.INSTALLED, 1, seat.name()).isPresent());
     return plan.addsKeys() && isLast
         ? same.outcome(
             deal.outcome(

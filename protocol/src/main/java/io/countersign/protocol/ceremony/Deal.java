@@ -226,13 +226,12 @@ public final class Deal {
     records(key.name()).forEach((f, record) -> keyIds.put(f.label(), record.keyId().toString()));
     List<KeyRecord.Device> devices =
         key.devices().stream()
-            .map(
-                name ->
-                    new KeyRecord.Device(
-                        key.devices().indexOf(name) + 1,
-                        name,
-                        members.of(name).identity().serial(),
-                        members.of(name).hello().identity()))
+            .map(name ->
+                new KeyRecord.Device(
+                    key.devices().indexOf(name) + 1,
+                    name,
+                    members.of(name).identity().serial(),
+                    members.of(name).hello().identity()))
             .toList();
     return new KeyRecord(
         key.type().recordVersion(key.purposes()),
@@ -284,17 +283,16 @@ public final class Deal {
         Octets.ofHex(hash()),
         Map.of(),
         plan.keys().stream()
-            .map(
-                key ->
-                    new Outcome.FurtherKey(
-                        keyRecord(key),
-                        entries(key.name()),
-                        receipts.map(all -> holders(key, all)).orElse(List.of()),
-                        plan.agents().stream()
-                            .filter(agent -> agent.keys().contains(key.name()))
-                            .map(Plan.Agent::name)
-                            .distinct()
-                            .toList()))
+            .map(key ->
+                new Outcome.FurtherKey(
+                    keyRecord(key),
+                    entries(key.name()),
+                    receipts.map(all -> holders(key, all)).orElse(List.of()),
+                    plan.agents().stream()
+                        .filter(agent -> agent.keys().contains(key.name()))
+                        .map(Plan.Agent::name)
+                        .distinct()
+                        .toList()))
             .toList());
   }
 

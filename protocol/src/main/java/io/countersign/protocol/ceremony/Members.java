@@ -313,33 +313,31 @@ public final class Members {
   List<RingRecord.PartyEntry> parties() {
     return members.values().stream()
         .map(Member::hello)
-        .map(
-            hello ->
-                new RingRecord.PartyEntry(
-                    hello.from(),
-                    hello.role(),
-                    hello.address(),
-                    hello.identity(),
-                    hello.agreement(),
-                    hello.tls(),
-                    "",
-                    false))
+        .map(hello ->
+            new RingRecord.PartyEntry(
+                hello.from(),
+                hello.role(),
+                hello.address(),
+                hello.identity(),
+                hello.agreement(),
+                hello.tls(),
+                "",
+                false))
         .toList();
   }
 
   /** Returns the approvers as entries for the configuration record. */
   List<RingRecord.AgentEntry> agents() {
     return plan.agents().stream()
-        .map(
-            agent ->
-                new RingRecord.AgentEntry(
-                    agent.name(),
-                    agent.device(),
-                    agent.node(),
-                    card(agent).hex(),
-                    plan.notAfter(),
-                    false,
-                    agent.keys()))
+        .map(agent ->
+            new RingRecord.AgentEntry(
+                agent.name(),
+                agent.device(),
+                agent.node(),
+                card(agent).hex(),
+                plan.notAfter(),
+                false,
+                agent.keys()))
         .toList();
   }
 

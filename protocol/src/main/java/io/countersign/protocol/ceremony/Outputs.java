@@ -89,9 +89,8 @@ public final class Outputs {
     }
     outputs.add(output(RECORD, "", ringRecord(first).octets()));
     certified()
-        .forEach(
-            (name, subject) ->
-                outputs.add(output(CERTIFICATE + name, name, toBeSigned(subject).toByteArray())));
+        .forEach((name, subject) ->
+            outputs.add(output(CERTIFICATE + name, name, toBeSigned(subject).toByteArray())));
     return outputs;
   }
 
@@ -107,14 +106,13 @@ public final class Outputs {
     Ring ring = Ring.pinned(record.text(), record.payloadSha256());
     Map<String, Octets> certificates = new LinkedHashMap<>();
     certified()
-        .forEach(
-            (name, subject) ->
-                certificates.put(
-                    name,
-                    Certificates.signed(
-                        toBeSigned(subject),
-                        admin.certificateAlgorithm(),
-                        second.get(1 + certificates.size()).toByteArray())));
+        .forEach((name, subject) ->
+            certificates.put(
+                name,
+                Certificates.signed(
+                    toBeSigned(subject),
+                    admin.certificateAlgorithm(),
+                    second.get(1 + certificates.size()).toByteArray())));
     return new Outcome(record.text(), ring.hash(), certificates, List.of());
   }
 

@@ -431,10 +431,9 @@ public record Plan(
    */
   public static List<Agent> ofOneOwner(List<Agent> agents, List<PlanKey> keys) {
     return agents.stream()
-        .map(
-            agent ->
-                agent.mayUse(
-                    keys.stream().filter(key -> key.devices().contains(agent.device())).toList()))
+        .map(agent ->
+            agent.mayUse(
+                keys.stream().filter(key -> key.devices().contains(agent.device())).toList()))
         .toList();
   }
 }

@@ -59,9 +59,8 @@ final class PlanAccessCheck {
             keys.stream()
                 .collect(Collectors.toMap(PlanKey::name, PlanKey::devices, (one, twice) -> one)));
     PolicyForm.problems(policy, scope)
-        .forEach(
-            e ->
-                problems.accept(String.valueOf(e.getMessage()).replaceFirst("^ring-record: ", "")));
+        .forEach(e ->
+            problems.accept(String.valueOf(e.getMessage()).replaceFirst("^ring-record: ", "")));
     Map<String, List<String>> purposes = new HashMap<>();
     keys.forEach(key -> purposes.put(key.name(), List.of(key.purpose().split(",", -1))));
     LimitTerms.problems(policy, purposes).forEach(problems);
@@ -127,12 +126,10 @@ final class PlanAccessCheck {
   private boolean mayConsent(String approver, PlanKey key) {
     return policy
         .machine(approver)
-        .map(
-            one ->
-                one.rules().stream()
-                    .anyMatch(
-                        rule ->
-                            rule.allowsKey(key.name()) && rule.purposes().contains(Purposes.ADMIN)))
+        .map(one ->
+            one.rules().stream()
+                .anyMatch(
+                    rule -> rule.allowsKey(key.name()) && rule.purposes().contains(Purposes.ADMIN)))
         .orElse(true);
   }
 
@@ -181,13 +178,9 @@ final class PlanAccessCheck {
       Stream.of(card.userKey(), card.agreementKey())
           .flatMap(key -> Stream.ofNullable(owners.put(key.toLowerCase(Locale.ROOT), name)))
           .distinct()
-          .forEach(
-              other ->
-                  problems.accept(
-                      named
-                          + " has the card of "
-                          + Name.printable(other)
-                          + ": each needs their own"));
+          .forEach(other ->
+              problems.accept(
+                  named + " has the card of " + Name.printable(other) + ": each needs their own"));
 
     } catch (EvidenceException e) {
       problems.accept(named + ": " + e.getMessage());
@@ -198,19 +191,16 @@ final class PlanAccessCheck {
   private void member(String named, AccessPolicy.Person person) {
     Optional<AccessPolicy.LocalClass> own = policy.localClass(person.agentClass());
 
-    own.ifPresent(
-        one ->
-            require(
-                agents.stream()
-                    .filter(agent -> agent.name().equals(person.name()))
-                    .allMatch(
-                        agent ->
-                            agent.device().equals(one.device())
-                                && one.keys().containsAll(agent.keys())),
-                named
-                    + " is in class "
-                    + Name.printable(one.name())
-                    + ", so may serve only its device, for its keys"));
+    own.ifPresent(one ->
+        require(
+            agents.stream()
+                .filter(agent -> agent.name().equals(person.name()))
+                .allMatch(agent ->
+                    agent.device().equals(one.device()) && one.keys().containsAll(agent.keys())),
+            named
+                + " is in class "
+                + Name.printable(one.name())
+                + ", so may serve only its device, for its keys"));
   }
 
   private void localClass(AccessPolicy.LocalClass one) {

@@ -56,13 +56,12 @@ public record ShareDescription(
         key.threshold(),
         key.devices().size(),
         records.stream()
-            .map(
-                record ->
-                    new Part(
-                        record.family().label(),
-                        record.keyId().toString(),
-                        record.phf().size(),
-                        record.modulusOctets()))
+            .map(record ->
+                new Part(
+                    record.family().label(),
+                    record.keyId().toString(),
+                    record.phf().size(),
+                    record.modulusOctets()))
             .toList(),
         key.devices(),
         plan.agentsOf(device, key.name()).stream().map(Plan.Agent::name).toList(),

@@ -153,11 +153,10 @@ final class TemporaryCertificates {
     }
     plan.seats(Role.DEVICE).forEach(seat -> subjects.add(members.deviceHolder(seat.name())));
     plan.distinctAgents().forEach(agent -> subjects.add(members.agentHolder(agent)));
-    subjects.replaceAll(
-        subject ->
-            Optional.ofNullable(members.made().get(subject.name()))
-                .map(unit -> subject.stating(unit.extension()))
-                .orElse(subject));
+    subjects.replaceAll(subject ->
+        Optional.ofNullable(members.made().get(subject.name()))
+            .map(unit -> subject.stating(unit.extension()))
+            .orElse(subject));
     if (issuer.isCard()) {
       subjects.add(issuer.holder());
     }

@@ -135,11 +135,10 @@ public final class TranscriptCheck {
     }
     access
         .administratorCard()
-        .ifPresent(
-            card ->
-                sentences.add(
-                    "the card of the temporary administrator %s signed all temporary certificates, valid until %s: %s"
-                        .formatted(card.name(), access.temporaryEnd(plan), words(card))));
+        .ifPresent(card ->
+            sentences.add(
+                "the card of the temporary administrator %s signed all temporary certificates, valid until %s: %s"
+                    .formatted(card.name(), access.temporaryEnd(plan), words(card))));
     return sentences;
   }
 
@@ -152,12 +151,10 @@ public final class TranscriptCheck {
     List<String> proven = new ArrayList<>();
     board
         .members()
-        .ifPresent(
-            members ->
-                proven.add(
-                    "%d parties took part, each with keys of its own, all with software %s"
-                        .formatted(
-                            members.all().size(), members.of(plan.lead()).hello().software())));
+        .ifPresent(members ->
+            proven.add(
+                "%d parties took part, each with keys of its own, all with software %s"
+                    .formatted(members.all().size(), members.of(plan.lead()).hello().software())));
     if (!plan.addsKeys()) {
       board.members().ifPresent(members -> proven.addAll(makes(plan, members)));
       board.members().ifPresent(members -> proven.addAll(cards(plan)));
@@ -204,14 +201,13 @@ public final class TranscriptCheck {
     }
     board
         .outcome()
-        .ifPresent(
-            outcome ->
-                proven.add(
-                    "the swa key signed the ring's record %s and %d certificates, with partial signatures of %s"
-                        .formatted(
-                            outcome.pin().hex(),
-                            outcome.certificates().size(),
-                            String.join(", ", Outputs.speakers(plan, Outputs.ROUNDS)))));
+        .ifPresent(outcome ->
+            proven.add(
+                "the swa key signed the ring's record %s and %d certificates, with partial signatures of %s"
+                    .formatted(
+                        outcome.pin().hex(),
+                        outcome.certificates().size(),
+                        String.join(", ", Outputs.speakers(plan, Outputs.ROUNDS)))));
     if (board.isOver(Kind.FINISHED, 1)) {
       proven.add("every party signed that it has installed that record");
     }

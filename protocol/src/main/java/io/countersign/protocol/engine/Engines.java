@@ -35,19 +35,17 @@ public final class Engines {
         SLOTS.stream()
             .filter(candidate -> candidate.name().equals(name))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "engine must be one of "
-                            + SLOTS.stream().map(EngineSlot::name).toList()
-                            + ", got \""
-                            + name
-                            + "\""));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "engine must be one of "
+                        + SLOTS.stream().map(EngineSlot::name).toList()
+                        + ", got \""
+                        + name
+                        + "\""));
     Optional<SecretArithmetic> engine = slot.engine();
-    return engine.orElseThrow(
-        () ->
-            new IllegalStateException(
-                "engine " + name + " is not usable here: " + slot.report().reason()));
+    return engine.orElseThrow(() ->
+        new IllegalStateException(
+            "engine " + name + " is not usable here: " + slot.report().reason()));
   }
 
   /** All usable engines, best first. */

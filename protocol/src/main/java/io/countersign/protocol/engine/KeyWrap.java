@@ -67,13 +67,12 @@ public final class KeyWrap {
   public static DerivedKey xor(DerivedKey key, Octets pad) {
     ByteBuffer from = secure(key).buffer().view();
     byte[] mask = pad.toByteArray();
-    return OpensslDerivedKey.filled(
-        made -> {
-          ByteBuffer to = made.view();
-          for (int i = 0; i < DerivedKey.OCTETS; i++) {
-            to.put(i, (byte) (from.get(i) ^ mask[i]));
-          }
-        });
+    return OpensslDerivedKey.filled(made -> {
+      ByteBuffer to = made.view();
+      for (int i = 0; i < DerivedKey.OCTETS; i++) {
+        to.put(i, (byte) (from.get(i) ^ mask[i]));
+      }
+    });
   }
 
   private static Octets withNonce(UnaryOperator<byte[]> encryption) {

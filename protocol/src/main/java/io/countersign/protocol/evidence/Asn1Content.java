@@ -82,15 +82,13 @@ final class Asn1Content {
     return matching(SIGNING_INPUTS, outline).stream()
         .map(type -> type.parses(content) ? type.kind() : ContentKind.UNREADABLE)
         .findFirst()
-        .map(
-            kind ->
-                kind == ContentKind.CMS && carriesTstInfo(content) ? ContentKind.TIMESTAMP : kind)
-        .or(
-            () ->
-                matching(SIGNED_OBJECTS, outline).stream()
-                    .filter(type -> type.parses(content))
-                    .map(Type::kind)
-                    .findFirst());
+        .map(kind ->
+            kind == ContentKind.CMS && carriesTstInfo(content) ? ContentKind.TIMESTAMP : kind)
+        .or(() ->
+            matching(SIGNED_OBJECTS, outline).stream()
+                .filter(type -> type.parses(content))
+                .map(Type::kind)
+                .findFirst());
   }
 
   /** As {@link ContentKind#ofSigningInput}. */

@@ -66,12 +66,11 @@ record Continuity(Map<Holding, Octets> keys) {
       Custody.Restore restore, RingView ring, Ring.KeySet key) {
     return ring.policy.custody().copy(restore.copy()).stream()
         .filter(copy -> !HotStandbys.isHot(copy))
-        .allMatch(
-            copy ->
-                RenewingBackups.renews(copy)
-                    ? restore
-                        .id()
-                        .startsWith(RenewingBackups.restorePrefix(new Ring(ring), restore.party()))
-                    : copy.keyIds().containsAll(key.record().families().values()));
+        .allMatch(copy ->
+            RenewingBackups.renews(copy)
+                ? restore
+                    .id()
+                    .startsWith(RenewingBackups.restorePrefix(new Ring(ring), restore.party()))
+                : copy.keyIds().containsAll(key.record().families().values()));
   }
 }

@@ -127,9 +127,8 @@ final class JwsContent {
   private static String unescape(String json) {
     return ESCAPE
         .matcher(json)
-        .replaceAll(
-            match ->
-                Matcher.quoteReplacement(
-                    Character.toString((char) Integer.parseInt(match.group(1), 16))));
+        .replaceAll(match ->
+            Matcher.quoteReplacement(
+                Character.toString((char) Integer.parseInt(match.group(1), 16))));
   }
 }

@@ -215,14 +215,13 @@ public record KeyRecord(
         Family other = sharings.put(family.mode(), family);
         check(other == null, "two families for mode " + family.mode().label());
       }
-      algorithms.forEach(
-          (mode, labels) -> {
-            SigningMode wanted = SigningMode.fromLabel(mode);
-            check(
-                sharings.containsKey(wanted) || (revised && wanted == SigningMode.SERIAL),
-                "no family for mode " + mode);
-            labels.forEach(SignatureAlgorithm::fromLabel);
-          });
+      algorithms.forEach((mode, labels) -> {
+        SigningMode wanted = SigningMode.fromLabel(mode);
+        check(
+            sharings.containsKey(wanted) || (revised && wanted == SigningMode.SERIAL),
+            "no family for mode " + mode);
+        labels.forEach(SignatureAlgorithm::fromLabel);
+      });
     } catch (IllegalArgumentException e) {
       throw new EvidenceException("key-record", Printable.cause(e));
     }

@@ -197,11 +197,10 @@ final class KeySets {
         key.record().devices().forEach(device -> shares.merge(device.name(), 1, Integer::sum));
       }
     }
-    shares.forEach(
-        (device, held) ->
-            check(
-                held <= MOST,
-                () -> "%s would have shares of %d keys, at most %d".formatted(device, held, MOST)));
+    shares.forEach((device, held) ->
+        check(
+            held <= MOST,
+            () -> "%s would have shares of %d keys, at most %d".formatted(device, held, MOST)));
     return keys;
   }
 
@@ -228,11 +227,10 @@ final class KeySets {
         parties.values().stream()
             .filter(one -> one.serial().equals(jws.keyId()))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new EvidenceException(
-                        "key-record:signature",
-                        "the added key's metadata is not signed by a party of the ring"));
+            .orElseThrow(() ->
+                new EvidenceException(
+                    "key-record:signature",
+                    "the added key's metadata is not signed by a party of the ring"));
     jws.verify("ES256", party.serial(), party::verify, "key-record:signature");
   }
 

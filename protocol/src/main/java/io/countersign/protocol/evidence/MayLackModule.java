@@ -18,9 +18,8 @@ final class MayLackModule extends SimpleModule {
 
   @Override
   public void setupModule(SetupContext context) {
-    context.addValueInstantiators(
-        (config, type, usual) ->
-            type.getBeanClass().isAnnotationPresent(MayLack.class) ? new Filling(usual) : usual);
+    context.addValueInstantiators((config, type, usual) ->
+        type.getBeanClass().isAnnotationPresent(MayLack.class) ? new Filling(usual) : usual);
   }
 
   private static final class Filling extends ValueInstantiator.Delegating {

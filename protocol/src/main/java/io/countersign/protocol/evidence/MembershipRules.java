@@ -75,10 +75,9 @@ final class MembershipRules {
     return next.parties().stream()
         .skip(last.parties().size())
         .filter(added -> added.role().equals(Role.MESSAGE_SERVER.label()))
-        .flatMap(
-            added ->
-                last.parties().stream()
-                    .filter(old -> added.name().equals(old.name() + Ring.MESSAGE_SERVER_SUFFIX)))
+        .flatMap(added ->
+            last.parties().stream()
+                .filter(old -> added.name().equals(old.name() + Ring.MESSAGE_SERVER_SUFFIX)))
         .toList();
   }
 

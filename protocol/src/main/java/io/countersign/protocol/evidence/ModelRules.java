@@ -17,12 +17,11 @@ final class ModelRules {
     return hasTerms(next)
         || next.people().stream()
             .filter(person -> CardSignature.isIn(person.enrolment()))
-            .anyMatch(
-                person ->
-                    before
-                        .person(person.name())
-                        .filter(was -> was.enrolment().equals(person.enrolment()))
-                        .isEmpty());
+            .anyMatch(person ->
+                before
+                    .person(person.name())
+                    .filter(was -> was.enrolment().equals(person.enrolment()))
+                    .isEmpty());
   }
 
   private static boolean hasTerms(AccessPolicy policy) {
@@ -55,16 +54,15 @@ final class ModelRules {
             .forEach(model -> SecurityCertificate.verify(maker, model, at));
       }
     }
-    next.enrolments.forEach(
-        (name, card) -> {
-          if (CardSignature.isIn(card.text())) {
-            require(
-                next.policy.person(name).isPresent() && card.enrolment().v() == Enrolment.VERSION,
-                "only a person's own card gives card signatures: enrol "
-                    + name
-                    + " without --card-signature");
-          }
-        });
+    next.enrolments.forEach((name, card) -> {
+      if (CardSignature.isIn(card.text())) {
+        require(
+            next.policy.person(name).isPresent() && card.enrolment().v() == Enrolment.VERSION,
+            "only a person's own card gives card signatures: enrol "
+                + name
+                + " without --card-signature");
+      }
+    });
   }
 
   /** Requires a card signature in a new enrolment if its model does. */
@@ -73,10 +71,9 @@ final class ModelRules {
         policy.manufacturers().stream()
             .filter(maker -> maker.name().equals(unit.manufacturer()))
             .flatMap(maker -> maker.cards().stream())
-            .anyMatch(
-                model ->
-                    model.cardSignature()
-                        && ManufacturerChain.isApproved(unit.model(), List.of(model.name())));
+            .anyMatch(model ->
+                model.cardSignature()
+                    && ManufacturerChain.isApproved(unit.model(), List.of(model.name())));
     require(
         !required || CardSignature.isIn(card.text()),
         "a card of model '%s' must sign with its certified key too: have %s run 'countersign card enrol --card-signature'"

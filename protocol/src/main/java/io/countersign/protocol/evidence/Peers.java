@@ -28,11 +28,10 @@ record Peers(
   static Peers of(RingView view, InterimCoordinator interim) {
     List<Ring.Party> lost =
         view.parties.values().stream()
-            .filter(
-                one ->
-                    one.role() == Role.COORDINATOR
-                        && !one.revoked()
-                        && interim.lost().contains(one.serial()))
+            .filter(one ->
+                one.role() == Role.COORDINATOR
+                    && !one.revoked()
+                    && interim.lost().contains(one.serial()))
             .toList();
     if (lost.isEmpty()) {
       return of(view);

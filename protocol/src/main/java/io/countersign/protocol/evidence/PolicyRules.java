@@ -66,16 +66,15 @@ final class PolicyRules {
             .filter(party -> party.role().submitsRequests())
             .map(Ring.Party::name)
             .collect(Collectors.toSet()),
-        Lazy.map(
-            () ->
-                ring.keys.values().stream()
-                    .collect(
-                        Collectors.toMap(
-                            Ring.KeySet::name,
-                            key ->
-                                key.record().devices().stream()
-                                    .map(KeyRecord.Device::name)
-                                    .toList()))));
+        Lazy.map(() ->
+            ring.keys.values().stream()
+                .collect(
+                    Collectors.toMap(
+                        Ring.KeySet::name,
+                        key ->
+                            key.record().devices().stream()
+                                .map(KeyRecord.Device::name)
+                                .toList()))));
   }
 
   private static void enrolment(RingView ring, String name, EnrolledCard card) {

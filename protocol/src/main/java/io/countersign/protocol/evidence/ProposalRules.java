@@ -110,16 +110,15 @@ final class ProposalRules {
       return;
     }
     ManufacturerChain chains = chains(next, AccessPolicy.Manufacturer::cards);
-    next.enrolments.forEach(
-        (name, card) -> {
-          if (!card.equals(before.enrolments.get(name))) {
-            Enrolment enrolment = card.enrolment();
-            Octets key = Octets.of(enrolment.publicKey().getEncoded());
-            ManufacturerChain.Unit unit = chains.verify(name, key, enrolment.chain());
-            requireOwnUnit(next, name, unit.keyHash());
-            ModelRules.checkNewCard(next.policy, card, unit);
-          }
-        });
+    next.enrolments.forEach((name, card) -> {
+      if (!card.equals(before.enrolments.get(name))) {
+        Enrolment enrolment = card.enrolment();
+        Octets key = Octets.of(enrolment.publicKey().getEncoded());
+        ManufacturerChain.Unit unit = chains.verify(name, key, enrolment.chain());
+        requireOwnUnit(next, name, unit.keyHash());
+        ModelRules.checkNewCard(next.policy, card, unit);
+      }
+    });
   }
 
   /** Requires an approved model for each new device, and one device for each unit. */
@@ -157,12 +156,11 @@ final class ProposalRules {
       RingView next, Function<AccessPolicy.Manufacturer, List<AccessPolicy.Model>> models) {
     List<ManufacturerChain.Maker> makers =
         next.policy.manufacturers().stream()
-            .map(
-                m ->
-                    new ManufacturerChain.Maker(
-                        m.name(),
-                        m.certificate(),
-                        models.apply(m).stream().map(AccessPolicy.Model::name).toList()))
+            .map(m ->
+                new ManufacturerChain.Maker(
+                    m.name(),
+                    m.certificate(),
+                    models.apply(m).stream().map(AccessPolicy.Model::name).toList()))
             .toList();
     return new ManufacturerChain(
         "ring-record:manufacturer",
@@ -226,10 +224,9 @@ final class ProposalRules {
     List<String> devices =
         custody.copies().stream()
             .filter(copy -> copy.need() == 1 && holdsUnlocked(custody, copy, key))
-            .filter(
-                copy ->
-                    copy.custodians().stream()
-                        .anyMatch(one -> one.agreement().equalsIgnoreCase(card.agreement())))
+            .filter(copy ->
+                copy.custodians().stream()
+                    .anyMatch(one -> one.agreement().equalsIgnoreCase(card.agreement())))
             .map(Custody.Copy::party)
             .distinct()
             .toList();

@@ -70,15 +70,12 @@ public record PublicRecordEntry(
 
   private static List<List<List<String>>> chainOf(PublicRecord record, DealChain chain) {
     return chain.rows().stream()
-        .map(
-            row ->
-                row.stream()
-                    .map(
-                        step ->
-                            List.of(
-                                hex(step.y(), record.modulusOctets()),
-                                step.proof().encode(record).hex()))
-                    .toList())
+        .map(row ->
+            row.stream()
+                .map(step ->
+                    List.of(
+                        hex(step.y(), record.modulusOctets()), step.proof().encode(record).hex()))
+                .toList())
         .toList();
   }
 
@@ -120,13 +117,10 @@ public record PublicRecordEntry(
   private DealChain readChain() {
     return new DealChain(
         chain.stream()
-            .map(
-                row ->
-                    row.stream()
-                        .map(
-                            step ->
-                                new DealChain.Step(number(field(step, 0)), proof(field(step, 1))))
-                        .toList())
+            .map(row ->
+                row.stream()
+                    .map(step -> new DealChain.Step(number(field(step, 0)), proof(field(step, 1))))
+                    .toList())
             .toList());
   }
 

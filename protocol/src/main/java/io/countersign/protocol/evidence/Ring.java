@@ -501,10 +501,9 @@ public final class Ring {
   public List<Party> servicesOf(String domain) {
     RingView now = view();
     return now.parties.values().stream()
-        .filter(
-            p ->
-                !p.revoked()
-                    && now.policy.services().nodes().contains(new Services.Node(p.name(), domain)))
+        .filter(p ->
+            !p.revoked()
+                && now.policy.services().nodes().contains(new Services.Node(p.name(), domain)))
         .toList();
   }
 

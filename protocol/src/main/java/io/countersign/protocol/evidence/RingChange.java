@@ -208,13 +208,11 @@ public final class RingChange {
       keys.add(entry);
       names.add(record.name());
     }
-    agents.replaceAll(
-        agent -> {
-          // A person may also serve devices that have no share of this key.
-          boolean elsewhere =
-              agent.node().isEmpty() && !record.quorums().containsKey(agent.device());
-          return agent.entitled(record.name(), entitled.contains(agent.name()) && !elsewhere);
-        });
+    agents.replaceAll(agent -> {
+      // A person may also serve devices that have no share of this key.
+      boolean elsewhere = agent.node().isEmpty() && !record.quorums().containsKey(agent.device());
+      return agent.entitled(record.name(), entitled.contains(agent.name()) && !elsewhere);
+    });
     grantToAsking(record.name(), signed.keyId());
     // A new admin key has its own quorums.
     policy
@@ -230,13 +228,12 @@ public final class RingChange {
         .findFirst()
         .flatMap(party -> policy.requester(party.name()))
         .filter(rights -> !rights.keys().contains(key))
-        .map(
-            r ->
-                new AccessPolicy.Requester(
-                    r.name(),
-                    r.person(),
-                    Stream.concat(r.keys().stream(), Stream.of(key)).toList(),
-                    r.oidc()))
+        .map(r ->
+            new AccessPolicy.Requester(
+                r.name(),
+                r.person(),
+                Stream.concat(r.keys().stream(), Stream.of(key)).toList(),
+                r.oidc()))
         .ifPresent(rights -> policy = policy.with(rights));
   }
 
@@ -328,9 +325,8 @@ public final class RingChange {
 
   /** Registers an agent at a device, or replaces their entry for that device. */
   public RingChange put(RingRecord.AgentEntry entry) {
-    agents.replaceAll(
-        old ->
-            old.name().equals(entry.name()) && old.device().equals(entry.device()) ? entry : old);
+    agents.replaceAll(old ->
+        old.name().equals(entry.name()) && old.device().equals(entry.device()) ? entry : old);
     if (!agents.contains(entry)) {
       agents.add(entry);
     }
@@ -405,11 +401,10 @@ public final class RingChange {
     return parties.stream()
         .filter(p -> p.name().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new EvidenceException(
-                    "ring-record:change",
-                    "there is no party '" + Name.printable(name) + "' in ring " + ring.name()));
+        .orElseThrow(() ->
+            new EvidenceException(
+                "ring-record:change",
+                "there is no party '" + Name.printable(name) + "' in ring " + ring.name()));
   }
 
   private static String hex(X509Certificate certificate) {

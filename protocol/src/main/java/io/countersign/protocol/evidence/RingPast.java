@@ -48,13 +48,12 @@ record RingPast(
     List<Ring.Party> former = new ArrayList<>();
 
     Set<String> apart = new HashSet<>();
-    before.ifPresent(
-        last -> {
-          former.addAll(last.past.formerParties());
-          last.parties.values().stream().filter(was -> hasMoved(was, now)).forEach(former::add);
+    before.ifPresent(last -> {
+      former.addAll(last.past.formerParties());
+      last.parties.values().stream().filter(was -> hasMoved(was, now)).forEach(former::add);
 
-          apart.addAll(last.past.setApart());
-        });
+      apart.addAll(last.past.setApart());
+    });
 
     for (Ring.KeySet set : now.keys.values()) {
       String key = set.name();

@@ -177,12 +177,10 @@ final class RingSuccession {
       ProposalRules.check(before, next);
     }
     return next.keys.values().stream()
-        .filter(
-            key ->
-                before.keys.values().stream()
-                    .noneMatch(
-                        was ->
-                            was.recordId().equals(key.recordId()) || KeyEpochs.isLater(was, key)))
+        .filter(key ->
+            before.keys.values().stream()
+                .noneMatch(
+                    was -> was.recordId().equals(key.recordId()) || KeyEpochs.isLater(was, key)))
         .toList();
   }
 

@@ -225,14 +225,10 @@ public record SignedApproval(Jws jws, Approval approval) {
     }
     Ring.Agent agent =
         ring.agent(approval.agent(), device.name())
-            .orElseThrow(
-                () ->
-                    new EvidenceException(
-                        "approval:agent",
-                        "'"
-                            + approval.agent()
-                            + "' is not a registered agent of "
-                            + device.name()));
+            .orElseThrow(() ->
+                new EvidenceException(
+                    "approval:agent",
+                    "'" + approval.agent() + "' is not a registered agent of " + device.name()));
     // Verify before the remaining checks: until here, anyone could have written it.
     Via via = read.via();
     Ring.Agent signer = via.signer(agent, ring);

@@ -81,14 +81,10 @@ public record SignedDissent(Jws jws, Dissent dissent) {
         "is for request " + dissent.request() + ", not for " + request.id().hex());
     Ring.Agent agent =
         ring.agent(dissent.agent(), dissent.device())
-            .orElseThrow(
-                () ->
-                    new EvidenceException(
-                        "dissent:agent",
-                        "'"
-                            + dissent.agent()
-                            + "' is not a registered agent of "
-                            + dissent.device()));
+            .orElseThrow(() ->
+                new EvidenceException(
+                    "dissent:agent",
+                    "'" + dissent.agent() + "' is not a registered agent of " + dissent.device()));
     Via via = read.via();
     via.verifyCarrier(read.jws(), agent, ring, "dissent:signature");
     check(!ring.revokes(agent), "dissent:revoked", agent.name() + " is revoked");

@@ -70,11 +70,10 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
     Ring.Party requester =
         ring.party(request.requester())
             .filter(p -> p.role().submitsRequests() || AutomaticRecord.isDeclared(ring, request))
-            .orElseThrow(
-                () ->
-                    new EvidenceException(
-                        "request:requester",
-                        "'" + request.requester() + "' is not a registered requester"));
+            .orElseThrow(() ->
+                new EvidenceException(
+                    "request:requester",
+                    "'" + request.requester() + "' is not a registered requester"));
     return VERIFIED.of(new Claim(read, requester));
   }
 

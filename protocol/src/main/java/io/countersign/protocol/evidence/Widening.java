@@ -49,10 +49,9 @@ final class Widening {
     for (CardRequests.Right right : CardRequests.rights(after)) {
       AccessPolicy.Requester requester = right.requester();
       if (known.stream()
-          .noneMatch(
-              old ->
-                  old.requester().name().equals(requester.name())
-                      && old.userKey().equals(right.userKey()))) {
+          .noneMatch(old ->
+              old.requester().name().equals(requester.name())
+                  && old.userKey().equals(right.userKey()))) {
         for (String key : requester.keys()) {
           clauses
               .computeIfAbsent(key, unused -> new ArrayList<>())
@@ -130,22 +129,20 @@ final class Widening {
             Roster.of(after).entitled(key).stream(), CustodyEffects.approvers(after, key).stream())
         .map(RingRecord.AgentEntry::name)
         .distinct()
-        .forEach(
-            name -> {
-              for (String node : is.nodesOf(name)) {
-                noteIf(!was.nodesOf(name).contains(node), node + " holds the key of " + name);
-              }
-              is.servedBy(name)
-                  .filter(node -> !was.trustedBy(name).contains(node))
-                  .ifPresent(node -> reasons.add(node + " serves the key of " + name));
-              Map<String, String> known = holders(before, name);
-              holders(after, name)
-                  .forEach(
-                      (holder, card) ->
-                          noteIf(
-                              !card.equals(known.get(holder)),
-                              "a new card or right lets %s act as %s".formatted(holder, name)));
-            });
+        .forEach(name -> {
+          for (String node : is.nodesOf(name)) {
+            noteIf(!was.nodesOf(name).contains(node), node + " holds the key of " + name);
+          }
+          is.servedBy(name)
+              .filter(node -> !was.trustedBy(name).contains(node))
+              .ifPresent(node -> reasons.add(node + " serves the key of " + name));
+          Map<String, String> known = holders(before, name);
+          holders(after, name)
+              .forEach((holder, card) ->
+                  noteIf(
+                      !card.equals(known.get(holder)),
+                      "a new card or right lets %s act as %s".formatted(holder, name)));
+        });
   }
 
   /** Returns the card of each holder of a role; nothing for another approver. */
@@ -189,15 +186,9 @@ final class Widening {
     return content.policy().machine(machine).stream()
         .flatMap(entry -> entry.rules().stream())
         .filter(rule -> rule.allowsKey(key))
-        .map(
-            r ->
-                new MachineRule(
-                    r.requesters(),
-                    List.of(key),
-                    r.purposes(),
-                    r.names(),
-                    r.perHour(),
-                    r.rebuilt()))
+        .map(r ->
+            new MachineRule(
+                r.requesters(), List.of(key), r.purposes(), r.names(), r.perHour(), r.rebuilt()))
         .toList();
   }
 

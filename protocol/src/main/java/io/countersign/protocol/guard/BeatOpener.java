@@ -55,10 +55,9 @@ public final class BeatOpener implements AutoCloseable {
   public void add(Ring.Party source, DerivedKey pair) {
     List<SourceState> before =
         bySerial.values().stream()
-            .filter(
-                peer ->
-                    peer.party.name().equals(source.name())
-                        || peer.party.serial().equals(source.serial()))
+            .filter(peer ->
+                peer.party.name().equals(source.name())
+                    || peer.party.serial().equals(source.serial()))
             .toList();
     bySerial.values().removeAll(before);
     before.forEach(SourceState::close);

@@ -133,10 +133,8 @@ public final class SatelliteAsker implements AutoCloseable {
               Arrays.copyOfRange(datagram, sealed, datagram.length));
     }
     byte[] plain =
-        opened.orElseThrow(
-            () ->
-                new BeatRefused(
-                    "satellite:seal", "is not sealed by " + satellite + " for " + device));
+        opened.orElseThrow(() ->
+            new BeatRefused("satellite:seal", "is not sealed by " + satellite + " for " + device));
     byte[] word = Arrays.copyOf(plain, SatelliteFormat.WORD);
     int head = SatelliteFormat.WORD + SatelliteFormat.SIGNATURE;
     byte[] signature = Arrays.copyOfRange(plain, SatelliteFormat.WORD, head);

@@ -27,11 +27,10 @@ public final class LatestRecords implements LogMemory {
   public void accept(LogRecord record) {
     topic
         .apply(record)
-        .ifPresent(
-            name -> {
-              latest.remove(name); // Re-inserting keeps log order.
-              latest.put(name, record);
-            });
+        .ifPresent(name -> {
+          latest.remove(name); // Re-inserting keeps log order.
+          latest.put(name, record);
+        });
   }
 
   @Override

@@ -332,14 +332,13 @@ public final class NodeLog implements Closeable {
     latest = now.isAfter(latest) ? now : latest;
     // Start a new segment only once this one holds at least as much new data as snapshot.
     if (length - remembered >= Math.max(segmentOctets, remembered) || isOld(now)) {
-      orUnwritable(
-          () -> {
-            store.begin(segment + 1);
-            segment++;
-            length = 0;
-            remembered = 0;
-            begun = now;
-          });
+      orUnwritable(() -> {
+        store.begin(segment + 1);
+        segment++;
+        length = 0;
+        remembered = 0;
+        begun = now;
+      });
       writeSnapshot(now);
     }
     Batch batch = new Batch(head, now);
@@ -424,13 +423,12 @@ public final class NodeLog implements Closeable {
       throw new IllegalArgumentException(
           "a batch has at most " + LogLimits.BATCH_OCTETS + " bytes, got " + batch.octets);
     }
-    orUnwritable(
-        () -> {
-          needsRewind = true;
-          store.write(batch.lines);
-          store.sync();
-          needsRewind = false;
-        });
+    orUnwritable(() -> {
+      needsRewind = true;
+      store.write(batch.lines);
+      store.sync();
+      needsRewind = false;
+    });
     length += batch.octets;
     seals.add(sealed);
     head = sealed;

@@ -127,10 +127,8 @@ final class ApprovalCheck {
   private static OnBehalf onBehalf(Acting acting) {
     return acting
         .certificate()
-        .map(
-            terms ->
-                new OnBehalf(
-                    terms.kind(), acting.names(), terms.id(), terms.until(), acting.text()))
+        .map(terms ->
+            new OnBehalf(terms.kind(), acting.names(), terms.id(), terms.until(), acting.text()))
         .orElseGet(() -> new OnBehalf("role", acting.names(), "", 0, acting.text()));
   }
 

@@ -61,10 +61,8 @@ final class AttemptCheck {
     SigningMode mode = file.signingMode();
     this.record =
         key.sharing(mode)
-            .orElseThrow(
-                () ->
-                    new EvidenceException(
-                        "header:mode", key.name() + " has no shares for that mode"));
+            .orElseThrow(() ->
+                new EvidenceException("header:mode", key.name() + " has no shares for that mode"));
     List<Integer> indices = signers.stream().map(Signer::device).sorted().toList();
     if (indices.stream().anyMatch(index -> index < 1 || index > key.n())) {
       throw new EvidenceException(

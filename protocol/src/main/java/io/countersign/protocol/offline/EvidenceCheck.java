@@ -171,9 +171,8 @@ public final class EvidenceCheck {
     AttemptCheck attempt = new AttemptCheck(ring, key, request, file, grantSlot);
     Map<String, List<Approver>> approvers = approvers(attempt.devices(), mandate, then);
     List<Findings.Device> devices = new ArrayList<>();
-    approvers.forEach(
-        (device, its) ->
-            devices.add(new Findings.Device(device, its.stream().map(Approver::name).toList())));
+    approvers.forEach((device, its) ->
+        devices.add(new Findings.Device(device, its.stream().map(Approver::name).toList())));
     release.requireOf(
         request, file.attempt(), attempt.devices().stream().map(Ring.Party::name).toList());
     attempt.requireVotes();

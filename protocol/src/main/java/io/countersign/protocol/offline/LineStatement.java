@@ -52,13 +52,10 @@ public record LineStatement(int v, String node, String line) {
     Ring.Party coordinator =
         ring.party(statement.node())
             .filter(party -> party.role() == Role.COORDINATOR)
-            .orElseThrow(
-                () ->
-                    new EvidenceException(
-                        "log:signature",
-                        "'"
-                            + Name.printable(statement.node())
-                            + "' is not a coordinator of the ring"));
+            .orElseThrow(() ->
+                new EvidenceException(
+                    "log:signature",
+                    "'" + Name.printable(statement.node()) + "' is not a coordinator of the ring"));
     jws.verify("ES256", coordinator.serial(), coordinator::verify, "log:signature");
     if (coordinator.revoked()) {
       throw new EvidenceException(

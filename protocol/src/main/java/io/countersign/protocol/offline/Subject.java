@@ -87,22 +87,20 @@ public record Subject(
     return switch (KeyType.of(key)) {
       case RSA ->
           KeyType.RSA.algorithms().stream()
-              .filter(
-                  algorithm ->
-                      SignatureVerifier.verify(
-                          key.modulus(),
-                          key.publicExponent(),
-                          algorithm,
-                          digest.apply(algorithm),
-                          signature))
+              .filter(algorithm ->
+                  SignatureVerifier.verify(
+                      key.modulus(),
+                      key.publicExponent(),
+                      algorithm,
+                      digest.apply(algorithm),
+                      signature))
               .findFirst();
       case ED25519 ->
           content
               .get()
-              .filter(
-                  message ->
-                      MessageVerifier.verify(
-                          key.verificationKey(), SignatureAlgorithm.ED25519, message, signature))
+              .filter(message ->
+                  MessageVerifier.verify(
+                      key.verificationKey(), SignatureAlgorithm.ED25519, message, signature))
               .map(message -> SignatureAlgorithm.ED25519);
     };
   }

@@ -59,13 +59,12 @@ public final class FrostCombiner {
       return new CombineResult.Combined(signature.get());
     }
     List<Culprit> culprits = new ArrayList<>();
-    shares.forEach(
-        (device, share) -> {
-          if (!summary(Objects.requireNonNull(partials.get(device))).equals(summary)
-              || !signing.isValidShare(device, FrostRecords.publicShare(record, device), share)) {
-            culprits.add(new Culprit(device, "partial:wrong"));
-          }
-        });
+    shares.forEach((device, share) -> {
+      if (!summary(Objects.requireNonNull(partials.get(device))).equals(summary)
+          || !signing.isValidShare(device, FrostRecords.publicShare(record, device), share)) {
+        culprits.add(new Culprit(device, "partial:wrong"));
+      }
+    });
     return new CombineResult.BadPartials(culprits);
   }
 

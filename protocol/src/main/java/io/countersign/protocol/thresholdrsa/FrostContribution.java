@@ -89,10 +89,8 @@ public final class FrostContribution {
     try {
       points =
           IntStream.range(0, threshold.t())
-              .mapToObj(
-                  c ->
-                      Point.decode(
-                          Arrays.copyOfRange(bytes, c * Point.BYTES, (c + 1) * Point.BYTES)))
+              .mapToObj(c ->
+                  Point.decode(Arrays.copyOfRange(bytes, c * Point.BYTES, (c + 1) * Point.BYTES)))
               .toList();
     } catch (IllegalArgumentException e) {
       throw new CheckFailed("dkg:range", "a commitment is outside of its group", device);

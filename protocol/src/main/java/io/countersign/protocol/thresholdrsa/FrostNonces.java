@@ -119,15 +119,14 @@ public final class FrostNonces implements AutoCloseable {
 
   static Map<Integer, NonceCommitment> decode(Map<Integer, Octets> commitments) {
     Map<Integer, NonceCommitment> decoded = new HashMap<>();
-    commitments.forEach(
-        (device, commitment) -> {
-          try {
-            decoded.put(device, NonceCommitment.decode(commitment.toByteArray()));
-          } catch (IllegalArgumentException e) {
-            throw new CheckFailed(
-                "vote:commitment", "a nonce commitment is outside of its group", device);
-          }
-        });
+    commitments.forEach((device, commitment) -> {
+      try {
+        decoded.put(device, NonceCommitment.decode(commitment.toByteArray()));
+      } catch (IllegalArgumentException e) {
+        throw new CheckFailed(
+            "vote:commitment", "a nonce commitment is outside of its group", device);
+      }
+    });
     return decoded;
   }
 }

@@ -78,10 +78,9 @@ final class HopChain {
     for (Hop hop : hops) {
       ProofOfCorrectness proof =
           hop.proof()
-              .orElseThrow(
-                  () ->
-                      new CheckFailed(
-                          "hop:no-proof", "hop " + hop.position() + " has no proof", hop.device()));
+              .orElseThrow(() ->
+                  new CheckFailed(
+                      "hop:no-proof", "hop " + hop.position() + " has no proof", hop.device()));
       verify(hop, proof).ifPresent(HopChain::raise);
     }
   }

@@ -37,11 +37,10 @@ final class RecordCheck {
       require(row.stream().allMatch(value -> inRange(value, modulus)), "a value exceeds N-1");
     }
     require(pub.size() == k, "need " + k + " public remainders, got " + pub.size());
-    dealChain.ifPresent(
-        chain ->
-            require(
-                chain.hasSize(k, threshold.t()),
-                "the dealer's proofs have the wrong number of rows or steps"));
+    dealChain.ifPresent(chain ->
+        require(
+            chain.hasSize(k, threshold.t()),
+            "the dealer's proofs have the wrong number of rows or steps"));
   }
 
   /** Requires N of exactly 2048, 3072 or 4096 bits and e = 65537. */

@@ -40,12 +40,11 @@ public record Threshold(int t, int n) {
     }
     return IntStream.range(0, 1 << n)
         .filter(set -> Integer.bitCount(set) == t)
-        .mapToObj(
-            set ->
-                IntStream.rangeClosed(1, n)
-                    .filter(device -> (set >> (device - 1) & 1) == 1)
-                    .boxed()
-                    .toList())
+        .mapToObj(set ->
+            IntStream.rangeClosed(1, n)
+                .filter(device -> (set >> (device - 1) & 1) == 1)
+                .boxed()
+                .toList())
         .toList();
   }
 
@@ -58,9 +57,8 @@ public record Threshold(int t, int n) {
       return signers();
     }
     return IntStream.range(0, n)
-        .mapToObj(
-            first ->
-                IntStream.range(first, first + t).map(i -> i % n + 1).sorted().boxed().toList())
+        .mapToObj(first ->
+            IntStream.range(first, first + t).map(i -> i % n + 1).sorted().boxed().toList())
         .toList();
   }
 

@@ -85,12 +85,11 @@ public final class TrialSignature {
         || sorted.lastKey() > threshold.n()) {
       throw failed("need answers of " + threshold + " devices, got " + sorted.keySet(), 0);
     }
-    sorted.forEach(
-        (device, answer) -> {
-          if (answer.length() != answerBytes()) {
-            throw failed("need " + answerBytes() + " bytes, got " + answer.length(), device);
-          }
-        });
+    sorted.forEach((device, answer) -> {
+      if (answer.length() != answerBytes()) {
+        throw failed("need " + answerBytes() + " bytes, got " + answer.length(), device);
+      }
+    });
     for (int row = 0; row < record.phf().size(); row++) {
       if (!signs(row, sorted)) {
         for (Map.Entry<Integer, Octets> answer : sorted.entrySet()) {

@@ -91,16 +91,15 @@ public final class Coalescer {
     List<LogEntry> counts = new ArrayList<>();
     windows
         .values()
-        .removeIf(
-            window -> {
-              boolean over = clock.millis() >= window.ends;
-              if (over && window.suppressed > 0) {
-                Map<String, Object> body = new HashMap<>(window.alike);
-                body.put("notRecorded", window.suppressed);
-                counts.add(LogEntry.of(window.kind, body));
-              }
-              return over;
-            });
+        .removeIf(window -> {
+          boolean over = clock.millis() >= window.ends;
+          if (over && window.suppressed > 0) {
+            Map<String, Object> body = new HashMap<>(window.alike);
+            body.put("notRecorded", window.suppressed);
+            counts.add(LogEntry.of(window.kind, body));
+          }
+          return over;
+        });
     return counts;
   }
 

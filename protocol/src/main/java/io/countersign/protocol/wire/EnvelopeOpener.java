@@ -169,11 +169,10 @@ public final class EnvelopeOpener implements AutoCloseable {
     Ring.Party from =
         ring.party(opening.from())
             .filter(p -> admitted.contains(p.role()))
-            .orElseThrow(
-                () ->
-                    new WireException(
-                        "envelope:from",
-                        "'" + Name.printable(opening.from()) + "' is not a listed sender"));
+            .orElseThrow(() ->
+                new WireException(
+                    "envelope:from",
+                    "'" + Name.printable(opening.from()) + "' is not a listed sender"));
     if (from.revoked()) {
       throw new WireException("envelope:revoked", from.name() + " is revoked");
     }
@@ -285,15 +284,14 @@ public final class EnvelopeOpener implements AutoCloseable {
     return session
         .key()
         .open(sealed.sequence(), associated, sealed.sealed().toByteArray())
-        .orElseThrow(
-            () ->
-                new WireException(
-                    "envelope:seal",
-                    "message "
-                        + sealed.sequence()
-                        + " from "
-                        + session.opening().from()
-                        + " failed authentication"));
+        .orElseThrow(() ->
+            new WireException(
+                "envelope:seal",
+                "message "
+                    + sealed.sequence()
+                    + " from "
+                    + session.opening().from()
+                    + " failed authentication"));
   }
 
   private void keep(Session session) {

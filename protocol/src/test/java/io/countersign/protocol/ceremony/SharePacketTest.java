@@ -68,10 +68,8 @@ class SharePacketTest {
   void refusesAPacketOfAnotherLength() {
     byte[] packet = packet();
     for (int length : new int[] {0, 3, 4, packet.length - 1, packet.length + 1}) {
-      assertThatThrownBy(
-              () ->
-                  SharePacket.unpack(
-                      description(2, 2), List.of(record), Arrays.copyOf(packet, length)))
+      assertThatThrownBy(() ->
+              SharePacket.unpack(description(2, 2), List.of(record), Arrays.copyOf(packet, length)))
           .as("%d octets", length)
           .isInstanceOf(EvidenceException.class);
     }

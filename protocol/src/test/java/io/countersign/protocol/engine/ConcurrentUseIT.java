@@ -33,17 +33,16 @@ class ConcurrentUseIT {
     for (SecretArithmetic engine : Engines.available()) {
       try (SecretInteger secret = engine.load(a.toByteArray(), 600)) {
         List<Boolean> right =
-            inParallel(
-                () -> {
-                  boolean all = true;
-                  for (int round = 0; round < 5; round++) {
-                    for (BigInteger modulus : moduli) {
-                      BigInteger base = BigInteger.TWO.shiftLeft(round);
-                      all &= secret.pow(base, modulus).equals(base.modPow(a, modulus));
-                    }
-                  }
-                  return all;
-                });
+            inParallel(() -> {
+              boolean all = true;
+              for (int round = 0; round < 5; round++) {
+                for (BigInteger modulus : moduli) {
+                  BigInteger base = BigInteger.TWO.shiftLeft(round);
+                  all &= secret.pow(base, modulus).equals(base.modPow(a, modulus));
+                }
+              }
+              return all;
+            });
         assertThat(right).as(engine.name()).containsOnly(true);
       }
     }
@@ -59,22 +58,21 @@ class ConcurrentUseIT {
         SecretInteger secret = engine.load(a.toByteArray(), 600);
         int closeAfter = round;
         List<Boolean> right =
-            inParallel(
-                () -> {
-                  for (int i = 0; i < 40; i++) {
-                    if (i == closeAfter) {
-                      secret.close();
-                    }
-                    try {
-                      if (!secret.pow(BigInteger.TWO, modulus).equals(expected)) {
-                        return false;
-                      }
-                    } catch (IllegalStateException closed) {
-                      return "secret was closed".equals(closed.getMessage());
-                    }
+            inParallel(() -> {
+              for (int i = 0; i < 40; i++) {
+                if (i == closeAfter) {
+                  secret.close();
+                }
+                try {
+                  if (!secret.pow(BigInteger.TWO, modulus).equals(expected)) {
+                    return false;
                   }
-                  return false;
-                });
+                } catch (IllegalStateException closed) {
+                  return "secret was closed".equals(closed.getMessage());
+                }
+              }
+              return false;
+            });
         assertThat(right).as(engine.name()).containsOnly(true);
       }
     }

@@ -49,9 +49,8 @@ class DifferentialIT {
         String expected = base.modPow(exponent, modulus).toString();
         String what = "seed " + SEED + ", |N|=" + bits + ", |a|=" + length;
         assertThat(engines)
-            .allSatisfy(
-                engine ->
-                    assertThat(pow(engine, base, exponent, modulus)).as(what).isEqualTo(expected));
+            .allSatisfy(engine ->
+                assertThat(pow(engine, base, exponent, modulus)).as(what).isEqualTo(expected));
       }
     }
   }
@@ -83,12 +82,11 @@ class DifferentialIT {
         BigInteger exponent = number(length).setBit(length - 1);
         BigInteger expected = base.modPow(exponent, modulus);
         assertThat(engines)
-            .allSatisfy(
-                engine -> {
-                  assertThat(engine.powPublic(base, exponent, modulus)).isEqualTo(expected);
-                  assertThat(engine.powPublic(base, exponent.negate(), modulus))
-                      .isEqualTo(base.modPow(exponent.negate(), modulus));
-                });
+            .allSatisfy(engine -> {
+              assertThat(engine.powPublic(base, exponent, modulus)).isEqualTo(expected);
+              assertThat(engine.powPublic(base, exponent.negate(), modulus))
+                  .isEqualTo(base.modPow(exponent.negate(), modulus));
+            });
       }
     }
   }
@@ -229,11 +227,10 @@ class DifferentialIT {
       for (BigInteger c : List.of(BigInteger.ZERO, BigInteger.ONE, number(256))) {
         String expected = r.add(c.multiply(a)).toString();
         assertThat(engines)
-            .allSatisfy(
-                engine ->
-                    assertThat(respond(engine, a, bits, c, r))
-                        .as("seed %d, bits %d, c %s", SEED, bits, c)
-                        .isEqualTo(expected));
+            .allSatisfy(engine ->
+                assertThat(respond(engine, a, bits, c, r))
+                    .as("seed %d, bits %d, c %s", SEED, bits, c)
+                    .isEqualTo(expected));
       }
       for (BigInteger c : List.of(BigInteger.ONE.negate(), BigInteger.ONE.shiftLeft(256))) {
         assertSame("c=" + c, engine -> respond(engine, a, bits, c, r));

@@ -42,9 +42,8 @@ class EnginesTest {
   @Test
   void onlyTheOpensslEngineErases() {
     assertThat(Engines.available())
-        .allSatisfy(
-            engine ->
-                assertThat(engine.eraseGuarantee()).isEqualTo(engine.name().equals("openssl")));
+        .allSatisfy(engine ->
+            assertThat(engine.eraseGuarantee()).isEqualTo(engine.name().equals("openssl")));
   }
 
   @Test

@@ -136,10 +136,9 @@ class IdentitySignatureTest {
   @Test
   void showsNothingOfTheScalar() {
     assertThat(signersOf(RFC_SCALAR))
-        .allSatisfy(
-            signer ->
-                assertThat(signer.toString())
-                    .isEqualTo("IdentitySigner[" + signer.publicKey().serial() + ", redacted]"));
+        .allSatisfy(signer ->
+            assertThat(signer.toString())
+                .isEqualTo("IdentitySigner[" + signer.publicKey().serial() + ", redacted]"));
   }
 
   private static void assertAllVerify(
@@ -152,11 +151,10 @@ class IdentitySignatureTest {
       verifiers.add(new OpensslVerifyingKey(key.point()));
     }
     assertThat(verifiers)
-        .allSatisfy(
-            verifier ->
-                assertThat(verifier.verify(message, signature))
-                    .as(verifier.toString())
-                    .isEqualTo(right));
+        .allSatisfy(verifier ->
+            assertThat(verifier.verify(message, signature))
+                .as(verifier.toString())
+                .isEqualTo(right));
     assertThat(IdentityVerifier.verify(key, message, signature)).isEqualTo(right);
   }
 

@@ -135,12 +135,11 @@ class RefusalTest {
     List<SecretInteger> held = new ArrayList<>();
     try {
       assertThatIllegalStateException()
-          .isThrownBy(
-              () -> {
-                while (held.size() < 10_000) {
-                  held.add(engine.load(large, 65536));
-                }
-              });
+          .isThrownBy(() -> {
+            while (held.size() < 10_000) {
+              held.add(engine.load(large, 65536));
+            }
+          });
       assertThat(held).hasSizeBetween(100, 600);
     } finally {
       held.forEach(SecretInteger::close);

@@ -18,7 +18,8 @@ class ApprovalTest {
   private static final String GOOD =
       """
       {"v":1,"request":"REQUEST","device":"amber","deviceSerial":"SERIAL","digest":"DIGEST",\
-      "key":"main","purpose":"document","agent":"legal-1","issued":1000,"expires":2000}"""
+      "key":"main","purpose":"document","agent":"legal-1","issued":1000,"expires":2000}\
+      """
           .replace("REQUEST", "12".repeat(32))
           .replace("SERIAL", "34".repeat(16))
           .replace("DIGEST", "ab".repeat(32));

@@ -46,10 +46,8 @@ class CardModelsTest extends PeopleRingFixture {
   }
 
   private RingChange approving(String root, Model... cards) {
-    return policy(
-        p ->
-            p.withManufacturers(
-                List.of(new Manufacturer("acme", root, List.of(cards), List.of()))));
+    return policy(p ->
+        p.withManufacturers(List.of(new Manufacturer("acme", root, List.of(cards), List.of()))));
   }
 
   private static KeyPair pair() throws GeneralSecurityException {
@@ -179,9 +177,8 @@ class CardModelsTest extends PeopleRingFixture {
             root(),
             "cannot be read",
             "0x")
-        .forEach(
-            (why, bad) ->
-                refused(why, approving(root(), new Model("Key 5", "Level 3", bad, false))));
+        .forEach((why, bad) ->
+            refused(why, approving(root(), new Model("Key 5", "Level 3", bad, false))));
     refused(
         "certifies 'Key 5' to 'Level 3'",
         approving(root(), new Model("Key 5", "Level 4", good, false)));
@@ -257,12 +254,10 @@ class CardModelsTest extends PeopleRingFixture {
   void aHotStandbyIsAUnitOfItsOwnOfAnApprovedDeviceModel() throws Exception {
     String root = ring.policy().manufacturers().get(0).certificate();
     take(
-        policy(
-            p ->
-                p.withManufacturers(
-                    List.of(
-                        new Manufacturer(
-                            "acme", root, List.of(), List.of(new Model("Key 5", "")))))));
+        policy(p ->
+            p.withManufacturers(
+                List.of(
+                    new Manufacturer("acme", root, List.of(), List.of(new Model("Key 5", "")))))));
     KeyPair unit = pair();
 
     refused("its model is", hotStandby("spare", "device-1", unit, "CN=Key 4"));

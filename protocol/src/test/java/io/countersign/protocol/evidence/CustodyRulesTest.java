@@ -52,10 +52,9 @@ class CustodyRulesTest extends PeopleRingFixture {
     refused("nobody would unlock it", storage(MAIN, Storage.FILE, 3600));
     refused(
         "a local class cannot work",
-        policy(
-            p ->
-                p.withClasses(
-                    List.of(new AccessPolicy.LocalClass("staff", "device-1", 2, List.of(MAIN))))));
+        policy(p ->
+            p.withClasses(
+                List.of(new AccessPolicy.LocalClass("staff", "device-1", 2, List.of(MAIN))))));
   }
 
   @Test

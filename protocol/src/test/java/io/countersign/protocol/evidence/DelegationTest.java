@@ -54,11 +54,9 @@ class DelegationTest extends PeopleRingFixture {
 
   private void set(boolean selfApproval, boolean chained, boolean ownerConsent) {
     take(
-        policy(
-            p ->
-                p.with(
-                    new AccessPolicy.Key(
-                        MAIN, Map.of(), selfApproval, true, chained, ownerConsent))));
+        policy(p ->
+            p.with(
+                new AccessPolicy.Key(MAIN, Map.of(), selfApproval, true, chained, ownerConsent))));
   }
 
   private SignedApproval own(String name) {
@@ -215,9 +213,8 @@ class DelegationTest extends PeopleRingFixture {
     rejected("delegation of ada is revoked", plain("ada", "cy"));
     refused(
         "restores",
-        delegations(
-            all ->
-                new Delegations(all.held(), all.roles(), all.services(), List.of(), all.served())));
+        delegations(all ->
+            new Delegations(all.held(), all.roles(), all.services(), List.of(), all.served())));
     take(change().revoke("bo"));
     everyWayOfBo().forEach(way -> rejected("revoked", way));
   }
@@ -258,10 +255,9 @@ class DelegationTest extends PeopleRingFixture {
   }
 
   private RingChange copy(String name, String from, String to) {
-    return delegations(
-        all ->
-            all.with(new Delegations.Held(name, List.of(from, to)))
-                .with(new Delegations.Service(to, "127.0.0.1:7444")));
+    return delegations(all ->
+        all.with(new Delegations.Held(name, List.of(from, to)))
+            .with(new Delegations.Service(to, "127.0.0.1:7444")));
   }
 
   @Test
@@ -371,10 +367,8 @@ class DelegationTest extends PeopleRingFixture {
     take(acts.addServed(change(), "di", "agents-3", DEVICES));
     refused(
         "disagree",
-        delegations(
-            all ->
-                new Delegations(
-                    all.held(), all.roles(), all.services(), all.revoked(), List.of())));
+        delegations(all ->
+            new Delegations(all.held(), all.roles(), all.services(), all.revoked(), List.of())));
     refused("(agents-3) cannot hold the key of di", change().revoke("agents-3"));
     take(acts.addHeld(change(), "di", "agents-3", DEVICES));
     assertThat(ring.policy().delegations().served()).isEmpty();
@@ -404,9 +398,8 @@ class DelegationTest extends PeopleRingFixture {
     refused("needs a held key", policy(holders("ada", "bo")));
     refused(
         "stop being one",
-        delegations(
-            all ->
-                new Delegations(all.held(), List.of(), all.services(), List.of(), all.served())));
+        delegations(all ->
+            new Delegations(all.held(), List.of(), all.services(), List.of(), all.served())));
     refused(
         "disagree", delegations(all -> all.with(new Delegations.Held("ada", List.of("agents-1")))));
     refused("not an approvers' node", copy("desk", "agents-1", DEVICE));

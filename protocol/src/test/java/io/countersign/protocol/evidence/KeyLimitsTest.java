@@ -84,13 +84,12 @@ class KeyLimitsTest extends PeopleRingFixture {
             "max-path-length=no-ca", "max-path-length=0",
             "min-key-bits=3072", "min-key-bits=2048",
             "time-tolerance=5s", "time-tolerance=6s")
-        .forEach(
-            (tight, loose) -> {
-              assertThat(LimitTerms.relaxed(limits(tight), limits(loose))).as(loose).hasSize(1);
-              assertThat(LimitTerms.relaxed(limits(loose), limits(tight)))
-                  .as(tight)
-                  .hasSize(tight.contains("subject") ? 1 : 0);
-            });
+        .forEach((tight, loose) -> {
+          assertThat(LimitTerms.relaxed(limits(tight), limits(loose))).as(loose).hasSize(1);
+          assertThat(LimitTerms.relaxed(limits(loose), limits(tight)))
+              .as(tight)
+              .hasSize(tight.contains("subject") ? 1 : 0);
+        });
     assertThat(LimitTerms.relaxed(limits(""), limits("time-tolerance=6s"))).hasSize(1);
   }
 

@@ -130,10 +130,8 @@ class MandateChecksTest {
     MandateEnd.verify(end, GRANT.parent(), MADE.ring());
     assertThatThrownBy(() -> MandateEnd.verify(end, BATCH.parent(), MADE.ring()))
         .hasMessageContaining("not for this");
-    assertThatThrownBy(
-            () ->
-                MandateEnd.verify(
-                    MandateEnd.sign(plain, serial, requester::sign), plain, MADE.ring()))
+    assertThatThrownBy(() ->
+            MandateEnd.verify(MandateEnd.sign(plain, serial, requester::sign), plain, MADE.ring()))
         .hasMessageContaining("not for this");
   }
 
@@ -152,13 +150,12 @@ class MandateChecksTest {
             List.of("x", "a.jarx"),
             "*.jar",
             List.of("a.jar"))
-        .forEach(
-            (pattern, matching) ->
-                assertThat(
-                        Stream.of("a", "a.jar", "a.jarx", "aa", "a-b-b", "b-b", "x")
-                            .filter(with(ANY, "names", List.of(pattern))::allowsName))
-                    .as(pattern)
-                    .containsExactlyInAnyOrderElementsOf(matching));
+        .forEach((pattern, matching) ->
+            assertThat(
+                    Stream.of("a", "a.jar", "a.jarx", "aa", "a-b-b", "b-b", "x")
+                        .filter(with(ANY, "names", List.of(pattern))::allowsName))
+                .as(pattern)
+                .containsExactlyInAnyOrderElementsOf(matching));
     assertThat(with(ANY, "names", List.of("b")).mismatch(USE)).contains("the document's name");
   }
 

@@ -36,11 +36,10 @@ class OwnerConsentTest extends PeopleRingFixture {
     take(
         people
             .handOver(ring, "ada", "bo", "cy")
-            .policy(
-                p ->
-                    p.with(new AccessPolicy.Key(MAIN, THREE, false, true, true, true))
-                        .with(new Requester(REQUESTER, "cy", BOTH))
-                        .with(new Requester(VISITOR, "", List.of(SWA)))));
+            .policy(p ->
+                p.with(new AccessPolicy.Key(MAIN, THREE, false, true, true, true))
+                    .with(new Requester(REQUESTER, "cy", BOTH))
+                    .with(new Requester(VISITOR, "", List.of(SWA)))));
   }
 
   private List<String> reasons(RingChange change) {
@@ -203,10 +202,9 @@ class OwnerConsentTest extends PeopleRingFixture {
     MachineRule visitor = new MachineRule(List.of(VISITOR), List.of(SWA), List.of(), List.of(), 0);
     MachineRule operator = new MachineRule(List.of(REQUESTER), BOTH, List.of(), List.of(), 0);
     take(
-        policy(
-            p ->
-                p.with(machine("agent-1-1", visitor, operator))
-                    .with(new Requester(VISITOR, "", List.of(SWA)))));
+        policy(p ->
+            p.with(machine("agent-1-1", visitor, operator))
+                .with(new Requester(VISITOR, "", List.of(SWA)))));
     take(policy(p -> p.with(new AccessPolicy.Key(MAIN, Map.of(), false, false, false, true))));
 
     widens(
@@ -231,10 +229,9 @@ class OwnerConsentTest extends PeopleRingFixture {
     MachineRule open = new MachineRule(List.of(VISITOR), BOTH, List.of(), List.of(), 0);
     take(policy(p -> p.with(new AccessPolicy.Key(MAIN, Map.of(), false, false, false, true))));
     take(
-        policy(
-            p ->
-                p.with(machine("agent-1-1", limited, open))
-                    .with(new Requester(VISITOR, "", List.of(SWA)))));
+        policy(p ->
+            p.with(machine("agent-1-1", limited, open))
+                .with(new Requester(VISITOR, "", List.of(SWA)))));
 
     widens("other rules", policy(p -> p.with(machine("agent-1-1", open))));
     widens("other rules", policy(p -> p.with(machine("agent-1-1", rule(BOTH, List.of(), 6)))));
@@ -262,11 +259,10 @@ class OwnerConsentTest extends PeopleRingFixture {
     MachineRule anyone = new MachineRule(List.of(), BOTH, List.of("admin"), List.of(), 0);
     MachineRule named = new MachineRule(List.of(VISITOR), BOTH, List.of("admin"), List.of(), 0);
     take(
-        policy(
-            p ->
-                p.with(machine("agent-1-1", anyone))
-                    .with(machine("agent-1-2", named))
-                    .with(new Requester(VISITOR, "", List.of(SWA)))));
+        policy(p ->
+            p.with(machine("agent-1-1", anyone))
+                .with(machine("agent-1-2", named))
+                .with(new Requester(VISITOR, "", List.of(SWA)))));
     SigningRequest consent =
         new SigningRequest(
             1,

@@ -57,12 +57,11 @@ class QuorumChecksTest {
             0);
     MachineRule grants = PeopleRingFixture.rule(List.of(MAIN), List.of("grant"), 0);
     change.policy(p -> p.with(new Machine(GRANTING, List.of(grants), "")));
-    change.policy(
-        p ->
-            p.with(new Machine(RULED, List.of(jars), ""))
-                .with(new AccessPolicy.Requester(TestRing.VISITOR, "", List.of(SWA)))
-                .with(new AccessPolicy.Key(MAIN, Map.of(), false, true, false, false))
-                .withClasses(List.of(new LocalClass("staff", DEVICE, 2, List.of(MAIN)))));
+    change.policy(p ->
+        p.with(new Machine(RULED, List.of(jars), ""))
+            .with(new AccessPolicy.Requester(TestRing.VISITOR, "", List.of(SWA)))
+            .with(new AccessPolicy.Key(MAIN, Map.of(), false, true, false, false))
+            .withClasses(List.of(new LocalClass("staff", DEVICE, 2, List.of(MAIN)))));
     PEOPLE.take(RING, change);
   }
 
@@ -164,9 +163,8 @@ class QuorumChecksTest {
 
     Ring later = MADE.freshRing();
     MADE.take(later, RingChange.of(later).revoke(DEVICE));
-    assertThatThrownBy(
-            () ->
-                with(asked, "ring", later).requireEntitled(RING.agent("ada", DEVICE).orElseThrow()))
+    assertThatThrownBy(() ->
+            with(asked, "ring", later).requireEntitled(RING.agent("ada", DEVICE).orElseThrow()))
         .hasMessageContaining("is revoked");
   }
 
@@ -179,10 +177,9 @@ class QuorumChecksTest {
 
   @Test
   void anAgentCountsOnlyForItsKeys() {
-    assertThatThrownBy(
-            () ->
-                Quorum.of(RING, with(TEXT, "key", "other"), DEVICE)
-                    .requireEntitled(RING.agent(UNRULED).orElseThrow()))
+    assertThatThrownBy(() ->
+            Quorum.of(RING, with(TEXT, "key", "other"), DEVICE)
+                .requireEntitled(RING.agent(UNRULED).orElseThrow()))
         .hasMessageStartingWith("approval:key");
   }
 
@@ -215,9 +212,8 @@ class QuorumChecksTest {
             .orElseThrow();
     Quorum.of(RING, TEXT, DEVICE).requireEntitled(bo);
     Quorum.of(RING, LOCAL, DEVICE).requireEntitled(with(bo, "certificate", Optional.empty()));
-    assertThatThrownBy(
-            () ->
-                Quorum.of(RING, with(TEXT, "purpose", Purposes.UNLOCK), DEVICE).requireEntitled(bo))
+    assertThatThrownBy(() ->
+            Quorum.of(RING, with(TEXT, "purpose", Purposes.UNLOCK), DEVICE).requireEntitled(bo))
         .hasMessageStartingWith("delegation:locked");
   }
 

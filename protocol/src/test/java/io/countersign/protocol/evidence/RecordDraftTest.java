@@ -129,12 +129,11 @@ class RecordDraftTest {
   @Test
   void theRulesOfSuccessionApplyToTheResolvedRecord() {
     RingRecord moved =
-        FORGE.withAgents(
-            all ->
-                Rings.change(
-                    all,
-                    a -> a.name().equals("agent-1-1"),
-                    a -> Rings.agent(a, a.name(), "device-2", a.node(), a.userKey())));
+        FORGE.withAgents(all ->
+            Rings.change(
+                all,
+                a -> a.name().equals("agent-1-1"),
+                a -> Rings.agent(a, a.name(), "device-2", a.node(), a.userKey())));
 
     refused("another name, device, node or card", whole(RecordDelta.between(ring.record(), moved)));
     refused("it changes nothing", whole(RecordDelta.between(ring.record(), ring.record())));
@@ -183,11 +182,13 @@ class RecordDraftTest {
         "address":"\\u00E9:1","identity":"01","agreement":"02","tls":"03","formerTls":"",\
         "revoked":true}}]},"agents":{"size":0,"set":[]},"keys":{"size":2,"set":[{"at":1,"entry":\
         {"record":"a.b.c","families":[],"holders":[],"deleted":true}}]},\
-        "guards":{"size":0,"set":[]}}""";
+        "guards":{"size":0,"set":[]}}\
+        """;
     String record =
         """
         {"v":2,"ring":"r","sequence":3,"previous":"ab","issued":4,"length":9,"offset":1,\
-        "changes":"\\"p"}""";
+        "changes":"\\"p"}\
+        """;
 
     assertThat(Json.writeAscii(Json.read("test", changes.getBytes(UTF_8), RecordDelta.class)))
         .isEqualTo(changes);

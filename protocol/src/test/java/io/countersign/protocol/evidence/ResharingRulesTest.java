@@ -220,11 +220,9 @@ class ResharingRulesTest extends PeopleRingFixture {
     List<String> at = List.of("device-1");
     take(
         person(change(), "dee", "staff", at, List.of(MAIN))
-            .policy(
-                p ->
-                    p.withClasses(
-                        List.of(
-                            new AccessPolicy.LocalClass("staff", "device-1", 2, List.of(MAIN))))));
+            .policy(p ->
+                p.withClasses(
+                    List.of(new AccessPolicy.LocalClass("staff", "device-1", 2, List.of(MAIN))))));
     assertThat(RecordName.of(ring, change().revoke("dee").configuration(now))).startsWith("local-");
     assertThat(RecordName.of(ring, change().revoke("dee").refresh(SWA).configuration(now)))
         .startsWith("record-");

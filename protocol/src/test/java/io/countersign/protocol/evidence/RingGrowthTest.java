@@ -70,11 +70,10 @@ class RingGrowthTest extends PeopleRingFixture {
   void findingAPersonDoesNotScanThePolicy() {
     int[] reads = {0};
     Index<String> index =
-        Index.by(
-            name -> {
-              reads[0]++;
-              return name;
-            });
+        Index.by(name -> {
+          reads[0]++;
+          return name;
+        });
     List<String> names = index.copyOf(IntStream.range(0, 500).mapToObj(i -> "p" + i).toList());
 
     names.forEach(name -> assertThat(index.first(index.copyOf(names), name)).contains(name));

@@ -93,21 +93,20 @@ class RingTest {
   @Test
   void refusesAKeyRecordThatTheSwaKeyDidNotSign() {
     RingRecord altered =
-        FORGE.withKeys(
-            keys ->
-                Rings.change(
-                    keys,
-                    entry -> RingForge.read(entry).name().equals("main"),
-                    entry ->
-                        new KeyEntry(
-                            Jws.sign(
-                                    "RS256",
-                                    KeyRecord.TYPE,
-                                    Ring.serial(RING.ring().swa().publicKey()),
-                                    Json.write(RingForge.read(entry)),
-                                    RING.cardSigner("agent-1-1"))
-                                .text(),
-                            entry.families())));
+        FORGE.withKeys(keys ->
+            Rings.change(
+                keys,
+                entry -> RingForge.read(entry).name().equals("main"),
+                entry ->
+                    new KeyEntry(
+                        Jws.sign(
+                                "RS256",
+                                KeyRecord.TYPE,
+                                Ring.serial(RING.ring().swa().publicKey()),
+                                Json.write(RingForge.read(entry)),
+                                RING.cardSigner("agent-1-1"))
+                            .text(),
+                        entry.families())));
     assertRefused("key-record:signature", () -> FORGE.open(altered));
   }
 
@@ -200,13 +199,12 @@ class RingTest {
         "ring-record",
         () ->
             FORGE.open(
-                main(
-                    key ->
-                        Rings.people(
-                            key,
-                            2,
-                            key.devices(),
-                            Map.of("device-1", 3, "device-2", 2, "device-3", 2)))));
+                main(key ->
+                    Rings.people(
+                        key,
+                        2,
+                        key.devices(),
+                        Map.of("device-1", 3, "device-2", 2, "device-3", 2)))));
   }
 
   /** An agent without the right to a key does not count towards its quorum. */
@@ -243,13 +241,9 @@ class RingTest {
     assertRefused(
         "key-record",
         () ->
-            main(
-                key ->
-                    Rings.people(
-                        key,
-                        2,
-                        key.devices(),
-                        Map.of("device-1", 0, "device-2", 2, "device-3", 2))));
+            main(key ->
+                Rings.people(
+                    key, 2, key.devices(), Map.of("device-1", 0, "device-2", 2, "device-3", 2))));
     assertRefused(
         "ring-record",
         () -> FORGE.open(main(key -> Rings.people(key, 3, key.devices(), key.quorums()))));
@@ -333,11 +327,10 @@ class RingTest {
         "ring-record",
         () ->
             FORGE.open(
-                main(
-                    key ->
-                        Rings.families(
-                            Rings.algorithms(key, Map.of()),
-                            Map.of("add", String.valueOf(key.families().get("add")))))));
+                main(key ->
+                    Rings.families(
+                        Rings.algorithms(key, Map.of()),
+                        Map.of("add", String.valueOf(key.families().get("add")))))));
     assertRefused(
         "ring-record", () -> FORGE.open(FORGE.withKey("swa", key -> withFamily(key, "mult"))));
   }
@@ -350,12 +343,9 @@ class RingTest {
     assertThatThrownBy(() -> main(key -> withFamily(key, "plain")))
         .isInstanceOf(EvidenceException.class)
         .hasMessageContaining("two families for mode parallel");
-    assertThatThrownBy(
-            () ->
-                main(
-                    key ->
-                        Rings.families(
-                            Rings.algorithms(key, Map.of()), Map.of("plain", "0".repeat(64)))))
+    assertThatThrownBy(() ->
+            main(key ->
+                Rings.families(Rings.algorithms(key, Map.of()), Map.of("plain", "0".repeat(64)))))
         .isInstanceOf(EvidenceException.class)
         .hasMessageContaining("plain is for imported keys alone");
   }
@@ -380,31 +370,29 @@ class RingTest {
   @Test
   void refusesTwoKeysOverOneModulus() {
     RingRecord altered =
-        FORGE.withKeys(
-            keys -> {
-              KeyEntry main = keys.get(1);
-              KeyEntry twin =
-                  new KeyEntry(
-                      FORGE.signedKey(Rings.purpose(RingForge.read(main), "twin", "x509")),
-                      main.families());
-              keys.add(twin);
-              return keys;
-            });
+        FORGE.withKeys(keys -> {
+          KeyEntry main = keys.get(1);
+          KeyEntry twin =
+              new KeyEntry(
+                  FORGE.signedKey(Rings.purpose(RingForge.read(main), "twin", "x509")),
+                  main.families());
+          keys.add(twin);
+          return keys;
+        });
     assertRefused("ring-record", () -> FORGE.open(altered));
   }
 
   @Test
   void refusesAPublicRecordThatFailsItsOwnCheck() {
     RingRecord altered =
-        FORGE.withKeys(
-            keys ->
-                Rings.change(
-                    keys,
-                    entry -> RingForge.read(entry).name().equals("main"),
-                    entry ->
-                        new KeyEntry(
-                            entry.record(),
-                            entry.families().stream().map(RingTest::withOtherV).toList())));
+        FORGE.withKeys(keys ->
+            Rings.change(
+                keys,
+                entry -> RingForge.read(entry).name().equals("main"),
+                entry ->
+                    new KeyEntry(
+                        entry.record(),
+                        entry.families().stream().map(RingTest::withOtherV).toList())));
     assertThatThrownBy(() -> FORGE.open(altered))
         .isInstanceOfAny(CheckFailed.class, EvidenceException.class);
   }
@@ -474,9 +462,8 @@ class RingTest {
   /** Changes device-2's entry, given device-1's. */
   private static RingRecord parties(Pairing<PartyEntry> change) {
     PartyEntry first = FORGE.record().parties().get(0);
-    return FORGE.withParties(
-        parties ->
-            Rings.change(parties, p -> p.name().equals("device-2"), p -> change.of(first, p)));
+    return FORGE.withParties(parties ->
+        Rings.change(parties, p -> p.name().equals("device-2"), p -> change.of(first, p)));
   }
 
   private static PartyEntry named(PartyEntry p, String name, String identity, String tls) {
@@ -486,9 +473,8 @@ class RingTest {
   /** Changes agent-1-2's entry, given agent-1-1's. */
   private static RingRecord agents(Pairing<AgentEntry> change) {
     AgentEntry first = FORGE.record().agents().get(0);
-    return FORGE.withAgents(
-        agents ->
-            Rings.change(agents, a -> a.name().equals("agent-1-2"), a -> change.of(first, a)));
+    return FORGE.withAgents(agents ->
+        Rings.change(agents, a -> a.name().equals("agent-1-2"), a -> change.of(first, a)));
   }
 
   private static AgentEntry at(
@@ -501,15 +487,14 @@ class RingTest {
   }
 
   private static RingRecord device(Function<KeyRecord.Device, KeyRecord.Device> change) {
-    return main(
-        key -> {
-          KeyRecord.Device altered = change.apply(key.devices().get(0));
-          Map<String, Integer> quorums = new HashMap<>(key.quorums());
-          quorums.remove("device-1");
-          quorums.put(altered.name(), 2);
-          return Rings.people(
-              key, 2, List.of(altered, key.devices().get(1), key.devices().get(2)), quorums);
-        });
+    return main(key -> {
+      KeyRecord.Device altered = change.apply(key.devices().get(0));
+      Map<String, Integer> quorums = new HashMap<>(key.quorums());
+      quorums.remove("device-1");
+      quorums.put(altered.name(), 2);
+      return Rings.people(
+          key, 2, List.of(altered, key.devices().get(1), key.devices().get(2)), quorums);
+    });
   }
 
   @Test

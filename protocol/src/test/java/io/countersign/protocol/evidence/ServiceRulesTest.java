@@ -77,10 +77,9 @@ class ServiceRulesTest {
       throws CertificateEncodingException {
     return RingChange.of(ring)
         .put(party(name, Role.SERVICE))
-        .policy(
-            p ->
-                p.with(new AccessPolicy.Requester(name, "", List.of(keys)))
-                    .services(s -> s.with(domain).with(new Services.Node(name, domain.name()))));
+        .policy(p ->
+            p.with(new AccessPolicy.Requester(name, "", List.of(keys)))
+                .services(s -> s.with(domain).with(new Services.Node(name, domain.name()))));
   }
 
   private RingChange change(UnaryOperator<Services> change) {

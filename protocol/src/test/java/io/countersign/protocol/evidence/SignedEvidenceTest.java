@@ -100,19 +100,18 @@ class SignedEvidenceTest {
             + good.substring(dot + 2);
     assertRefused("approval:signature", () -> verifiedApproval(changed));
     String longer =
-        approval(
-            a ->
-                new Approval(
-                    a.v(),
-                    a.request(),
-                    a.device(),
-                    a.deviceSerial(),
-                    a.digest(),
-                    a.key(),
-                    a.purpose(),
-                    a.agent(),
-                    a.issued(),
-                    a.expires() + 1));
+        approval(a ->
+            new Approval(
+                a.v(),
+                a.request(),
+                a.device(),
+                a.deviceSerial(),
+                a.digest(),
+                a.key(),
+                a.purpose(),
+                a.agent(),
+                a.issued(),
+                a.expires() + 1));
     String mixed = longer.substring(0, longer.lastIndexOf('.')) + good.substring(dot);
     assertRefused("approval:signature", () -> verifiedApproval(mixed));
 
@@ -120,18 +119,17 @@ class SignedEvidenceTest {
     Map<String, String> swap = Map.of("agent-1-1", "agent-1-2", "agent-1-2", "agent-1-1");
     Ring otherCard =
         forge.open(
-            forge.withAgents(
-                agents ->
-                    Rings.change(
-                        agents,
-                        a -> swap.containsKey(a.name()),
-                        a ->
-                            Rings.agent(
-                                a,
-                                swap.getOrDefault(a.name(), ""),
-                                a.device(),
-                                a.node(),
-                                a.userKey()))));
+            forge.withAgents(agents ->
+                Rings.change(
+                    agents,
+                    a -> swap.containsKey(a.name()),
+                    a ->
+                        Rings.agent(
+                            a,
+                            swap.getOrDefault(a.name(), ""),
+                            a.device(),
+                            a.node(),
+                            a.userKey()))));
     assertRefused(
         "approval:signature", () -> SignedApproval.verified(good, REQUEST, otherCard, DEVICE, NOW));
     verifiedApproval(good);
@@ -155,12 +153,11 @@ class SignedEvidenceTest {
         "approval:revoked", () -> SignedApproval.verified(good, REQUEST, revoked, DEVICE, NOW));
     Ring over =
         forge.open(
-            forge.withAgents(
-                agents ->
-                    Rings.change(
-                        agents,
-                        a -> a.name().equals("agent-1-1"),
-                        a -> Rings.expiring(a, NOW.getEpochSecond() - 1))));
+            forge.withAgents(agents ->
+                Rings.change(
+                    agents,
+                    a -> a.name().equals("agent-1-1"),
+                    a -> Rings.expiring(a, NOW.getEpochSecond() - 1))));
     assertRefused(
         "approval:expired", () -> SignedApproval.verified(good, REQUEST, over, DEVICE, NOW));
   }

@@ -20,7 +20,8 @@ class SigningRequestTest {
       """
       {"v":1,"key":"main","purpose":"document","alg":"RSASSA-PKCS1-v1_5-SHA256","mode":"any",\
       "digest":"DIGEST","size":5,"name":"a b.txt","form":"content","requester":"operator",\
-      "notBefore":1000,"notAfter":2000,"nonce":"00112233445566778899aabbccddeeff"}"""
+      "notBefore":1000,"notAfter":2000,"nonce":"00112233445566778899aabbccddeeff"}\
+      """
           .replace("DIGEST", "ab".repeat(32));
 
   @Test

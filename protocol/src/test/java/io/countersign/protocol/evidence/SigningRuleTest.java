@@ -147,14 +147,12 @@ class SigningRuleTest {
             "ocsp",
             "CertificationRequestInfo",
             "csr")
-        .forEach(
-            (name, purpose) -> {
-              assertThat(
-                      SigningRule.purposeFor(
-                          authority.record(), Optional.of(Octets.of(bytes(name)))))
-                  .isEqualTo(purpose);
-              assertThat(check(authority, purpose, bytes(name))).isEmpty();
-            });
+        .forEach((name, purpose) -> {
+          assertThat(
+                  SigningRule.purposeFor(authority.record(), Optional.of(Octets.of(bytes(name)))))
+              .isEqualTo(purpose);
+          assertThat(check(authority, purpose, bytes(name))).isEmpty();
+        });
 
     assertThat(check(authority, "x509", bytes("TBSCertList"))).contains(Reason.KIND);
     assertThat(check(authority, "x509", TEXT)).contains(Reason.KIND);

@@ -52,12 +52,11 @@ class SmallestSetsTest extends PeopleRingFixture {
       int threshold = 2 + random.nextInt(3);
       int fewest =
           IntStream.range(0, 256)
-              .mapToObj(
-                  bits ->
-                      IntStream.range(0, 8)
-                          .filter(i -> (bits >> i & 1) == 1)
-                          .mapToObj(i -> "h" + i)
-                          .toList())
+              .mapToObj(bits ->
+                  IntStream.range(0, 8)
+                      .filter(i -> (bits >> i & 1) == 1)
+                      .mapToObj(i -> "h" + i)
+                      .toList())
               .filter(set -> signs(set, threshold, quorums, approvers))
               .mapToInt(List::size)
               .min()
@@ -162,10 +161,8 @@ class SmallestSetsTest extends PeopleRingFixture {
             .filter(a -> holders.contains(a.name()) || holders.contains(a.node()))
             .toList();
     return quorums.entrySet().stream()
-            .filter(
-                q ->
-                    held.stream().filter(a -> a.device().equals(q.getKey())).count()
-                        >= q.getValue())
+            .filter(q ->
+                held.stream().filter(a -> a.device().equals(q.getKey())).count() >= q.getValue())
             .count()
         >= threshold;
   }

@@ -16,12 +16,11 @@ public final class UncheckedRing {
     KeyRecord before = ring.key(key).orElseThrow().record();
     Map<String, String> keyIds = new HashMap<>();
     Map<String, List<String>> algorithms = new HashMap<>();
-    families.forEach(
-        (family, record) -> {
-          String mode = family.mode().label();
-          keyIds.put(family.label(), record.keyId().toString());
-          algorithms.put(mode, before.algorithms().getOrDefault(mode, List.of()));
-        });
+    families.forEach((family, record) -> {
+      String mode = family.mode().label();
+      keyIds.put(family.label(), record.keyId().toString());
+      algorithms.put(mode, before.algorithms().getOrDefault(mode, List.of()));
+    });
     KeyRecord record =
         new KeyRecord(
             before.v(),

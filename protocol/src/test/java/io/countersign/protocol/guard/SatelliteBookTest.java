@@ -124,11 +124,10 @@ class SatelliteBookTest {
     long past = NOW.getEpochSecond() - 1;
     Ring ring =
         forge.open(
-            forge.withAgents(
-                agents ->
-                    agents.stream()
-                        .map(a -> List.of(names).contains(a.name()) ? a.until(past) : a)
-                        .toList()));
+            forge.withAgents(agents ->
+                agents.stream()
+                    .map(a -> List.of(names).contains(a.name()) ? a.until(past) : a)
+                    .toList()));
     return new SatelliteBook("sat-1", ring, new SatelliteOperators(List.of(ADA, BEN), 1));
   }
 

@@ -38,12 +38,11 @@ class LogCrashIT {
       try (NodeLog log = NodeLog.open(store, cobalt.owner(), TestNode.CLOCK, 1500, replayed::add)) {
         assertThat(replayed).as("batch %d", batch).isEqualTo(certain);
         assertThatExceptionOfType(DyingStore.Died.class)
-            .isThrownBy(
-                () -> {
-                  for (int i = 0; i < 10; i++) {
-                    certain.addAll(log.commit(TestNode.votes(certain.size(), 2)));
-                  }
-                });
+            .isThrownBy(() -> {
+              for (int i = 0; i < 10; i++) {
+                certain.addAll(log.commit(TestNode.votes(certain.size(), 2)));
+              }
+            });
       }
       boolean whole = step == DyingStore.Step.BEFORE_SYNC || step == DyingStore.Step.AFTER_SYNC;
       List<LogRecord> after = replay();

@@ -78,9 +78,8 @@ class RecordMarkTest {
     RingForge forge = new RingForge(RING);
     Ring other =
         forge.open(
-            forge.withParties(
-                parties ->
-                    parties.stream().filter(p -> !p.name().equals(TestRing.VISITOR)).toList()));
+            forge.withParties(parties ->
+                parties.stream().filter(p -> !p.name().equals(TestRing.VISITOR)).toList()));
 
     assertThatThrownBy(() -> started(other))
         .isInstanceOf(IllegalArgumentException.class)

@@ -106,18 +106,16 @@ class EvidenceCheckIT {
     void everyFieldIsThereOnceAndNoOther() {
       Altered.tree(FILE)
           .fieldNames()
-          .forEachRemaining(
-              field ->
-                  assertThat(check(file -> file.remove(field)))
-                      .as(field)
-                      .isEqualTo("evidence:missing"));
+          .forEachRemaining(field ->
+              assertThat(check(file -> file.remove(field)))
+                  .as(field)
+                  .isEqualTo("evidence:missing"));
       signer(Altered.tree(FILE), 0)
           .fieldNames()
-          .forEachRemaining(
-              field ->
-                  assertThat(check(file -> signer(file, 1).remove(field)))
-                      .as(field)
-                      .isEqualTo("evidence:missing"));
+          .forEachRemaining(field ->
+              assertThat(check(file -> signer(file, 1).remove(field)))
+                  .as(field)
+                  .isEqualTo("evidence:missing"));
       assertThat(check(file -> file.put("comment", "good"))).isEqualTo("evidence");
       String doubled = text(FILE).replace("\"row\":", "\"row\":0,\"row\":");
       assertThat(checkText(doubled)).isEqualTo("evidence");
@@ -174,11 +172,10 @@ class EvidenceCheckIT {
       assertThat(check(file -> file.put("log", logged(Release.KIND, body("record", 1)))))
           .isEqualTo("evidence:missing");
       assertThat(
-              check(
-                  file -> {
-                    file.withArray("records").add(next);
-                    file.put("log", logged(Release.KIND, body("record", 1)));
-                  }))
+              check(file -> {
+                file.withArray("records").add(next);
+                file.put("log", logged(Release.KIND, body("record", 1)));
+              }))
           .isEqualTo("good");
     }
   }
@@ -206,11 +203,10 @@ class EvidenceCheckIT {
     }
 
     private static String checkAt(Instant released) {
-      return check(
-          file ->
-              file.put(
-                  "log",
-                  TestEvidence.logged(RING, released, REQUEST, Release.KIND, body("record", 0))));
+      return check(file ->
+          file.put(
+              "log",
+              TestEvidence.logged(RING, released, REQUEST, Release.KIND, body("record", 0))));
     }
   }
 
@@ -273,10 +269,8 @@ class EvidenceCheckIT {
       assertThat(check(file -> file.put("log", TestEvidence.statement(RING, "device-1", line))))
           .isEqualTo("log:signature");
       assertThat(
-              check(
-                  file ->
-                      file.put(
-                          "log", TestEvidence.statement(RING, TestRing.COORDINATOR, line + " "))))
+              check(file ->
+                  file.put("log", TestEvidence.statement(RING, TestRing.COORDINATOR, line + " "))))
           .isEqualTo("log");
     }
 
@@ -289,9 +283,8 @@ class EvidenceCheckIT {
       assertThat(check(file -> file.put("log", logged(Release.KIND, body("signature", "00")))))
           .isEqualTo("log:released");
       assertThat(
-              check(
-                  file ->
-                      file.put("log", logged(Release.KIND, body("devices", List.of("device-1"))))))
+              check(file ->
+                  file.put("log", logged(Release.KIND, body("devices", List.of("device-1"))))))
           .isEqualTo("log:devices");
     }
   }
@@ -305,11 +298,10 @@ class EvidenceCheckIT {
       assertThat(check(file -> approvals(file, 0).add(approvals(file, 0).get(0))))
           .isEqualTo("approval:twice");
       assertThat(
-              check(
-                  file -> {
-                    approvals(file, 0).remove(1);
-                    approvals(file, 0).add(approvals(file, 0).get(0));
-                  }))
+              check(file -> {
+                approvals(file, 0).remove(1);
+                approvals(file, 0).add(approvals(file, 0).get(0));
+              }))
           .isEqualTo("approval:twice");
     }
 
@@ -319,11 +311,10 @@ class EvidenceCheckIT {
       assertThat(check(file -> signer(file, 0).set("approvals", approvals(file, 1))))
           .isEqualTo("approval:device");
       assertThat(
-              check(
-                  file -> {
-                    ArrayNode all = approvals(file, 0);
-                    all.set(0, all.textNode(bent(all.get(0).asText())));
-                  }))
+              check(file -> {
+                ArrayNode all = approvals(file, 0);
+                all.set(0, all.textNode(bent(all.get(0).asText())));
+              }))
           .isEqualTo("approval:signature");
     }
   }

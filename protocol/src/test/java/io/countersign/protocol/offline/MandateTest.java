@@ -62,15 +62,14 @@ class MandateTest {
     EvidenceFile own = TestEvidence.of(MADE, use, AT, grantSlot);
     List<EvidenceFile.Signer> signers =
         own.signers().stream()
-            .map(
-                s ->
-                    new EvidenceFile.Signer(
-                        s.device(),
-                        approvals(approved, s.device()),
-                        s.vote(),
-                        s.y(),
-                        s.proof(),
-                        s.signature()))
+            .map(s ->
+                new EvidenceFile.Signer(
+                    s.device(),
+                    approvals(approved, s.device()),
+                    s.vote(),
+                    s.y(),
+                    s.proof(),
+                    s.signature()))
             .toList();
     return new EvidenceFile(
         own.type(),

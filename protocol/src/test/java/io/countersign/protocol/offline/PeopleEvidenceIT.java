@@ -124,17 +124,15 @@ class PeopleEvidenceIT {
     records.addAll(TestLimits.limit(people, ring, "format=raw compare=always"));
     Function<Seen, EvidenceFile> stating =
         seen ->
-            evidence(
-                device ->
-                    unchained(device).stream()
-                        .map(
-                            one ->
-                                TestLimits.stating(
-                                    seen,
-                                    one.jws().text(),
-                                    AgentKind.PERSON,
-                                    people.signer(one.approval().agent())))
-                        .toList());
+            evidence(device ->
+                unchained(device).stream()
+                    .map(one ->
+                        TestLimits.stating(
+                            seen,
+                            one.jws().text(),
+                            AgentKind.PERSON,
+                            people.signer(one.approval().agent())))
+                    .toList());
 
     assertThat(approvers(stating.apply(Seen.MATCHED))).hasSize(2);
     assertThatThrownBy(() -> approvers(stating.apply(Seen.SHOWN)))
@@ -179,17 +177,16 @@ class PeopleEvidenceIT {
     String plain = acts.plain("ada", "bo", AT.plusSeconds(86_400));
     Function<String, EvidenceFile> withHolder =
         holder ->
-            evidence(
-                device ->
-                    List.of(
-                        acts.approve(
-                            "ada", device, REQUEST, "", acts.via("approve", "ada", plain, REQUEST)),
-                        acts.approve(
-                            "release-desk",
-                            device,
-                            REQUEST,
-                            "",
-                            acts.via("approve", "release-desk", "", REQUEST, holder))));
+            evidence(device ->
+                List.of(
+                    acts.approve(
+                        "ada", device, REQUEST, "", acts.via("approve", "ada", plain, REQUEST)),
+                    acts.approve(
+                        "release-desk",
+                        device,
+                        REQUEST,
+                        "",
+                        acts.via("approve", "release-desk", "", REQUEST, holder))));
     EvidenceFile file = withHolder.apply("cy");
     take(RingChange.of(ring).revoke("bo"));
 
@@ -287,11 +284,10 @@ class PeopleEvidenceIT {
   void aChainedKeyNeedsItsChain() {
     set(Map.of(), true);
     EvidenceFile chained =
-        evidence(
-            device -> {
-              SignedApproval first = approve("cy", device, "");
-              return List.of(approve("ada", device, first.link()), first);
-            });
+        evidence(device -> {
+          SignedApproval first = approve("cy", device, "");
+          return List.of(approve("ada", device, first.link()), first);
+        });
 
     assertThat(approvers(chained)).extracting(Approver::name).containsExactly("cy", "ada");
     assertThatThrownBy(() -> approvers(evidence(this::unchained)))
@@ -324,10 +320,9 @@ class PeopleEvidenceIT {
 
     assertThat(new ApprovalCheck(ring, REQUEST, Optional.empty(), last).approved(device, given))
         .hasSize(2);
-    assertThatThrownBy(
-            () ->
-                new ApprovalCheck(ring, REQUEST, Optional.empty(), last.plusSeconds(1))
-                    .approved(device, given))
+    assertThatThrownBy(() ->
+            new ApprovalCheck(ring, REQUEST, Optional.empty(), last.plusSeconds(1))
+                .approved(device, given))
         .hasMessageContaining("approval:expired");
   }
 

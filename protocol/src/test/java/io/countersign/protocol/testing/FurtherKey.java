@@ -150,9 +150,8 @@ public record FurtherKey(KeyRecord record, Dealing dealing) {
   public List<String> receipts(TestRing made) {
     return record.devices().stream()
         .map(KeyRecord.Device::name)
-        .map(
-            name ->
-                made.identity(name).sign(record.receipt(made.ring().name(), name).toByteArray()))
+        .map(name ->
+            made.identity(name).sign(record.receipt(made.ring().name(), name).toByteArray()))
         .map(signature -> Octets.of(signature).hex())
         .toList();
   }

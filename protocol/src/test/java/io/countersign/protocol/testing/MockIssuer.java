@@ -87,11 +87,10 @@ public final class MockIssuer {
     return new TestPeople(made)
         .takeInVersion4(
             ring,
-            change.policy(
-                policy ->
-                    policy.with(
-                        new AccessPolicy.Requester(
-                            REQUESTER, "", List.of(TestRing.MAIN), identity()))));
+            change.policy(policy ->
+                policy.with(
+                    new AccessPolicy.Requester(
+                        REQUESTER, "", List.of(TestRing.MAIN), identity()))));
   }
 
   /** Returns a token for five minutes, with some claims replaced. */

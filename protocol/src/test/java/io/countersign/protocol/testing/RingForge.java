@@ -60,9 +60,8 @@ public final class RingForge {
 
   /** Returns a configuration record in which an approver may approve for exactly these keys. */
   public RingRecord withRights(String agent, List<String> keys) {
-    return withAgents(
-        agents ->
-            agents.stream().map(a -> a.name().equals(agent) ? entitled(a, keys) : a).toList());
+    return withAgents(agents ->
+        agents.stream().map(a -> a.name().equals(agent) ? entitled(a, keys) : a).toList());
   }
 
   /** The same agent with these keys. */
@@ -88,17 +87,15 @@ public final class RingForge {
 
   /** Alters one key's metadata and signs it again with the admin key. */
   public RingRecord withKey(String name, UnaryOperator<KeyRecord> change) {
-    return withKeys(
-        keys ->
-            keys.stream()
-                .map(
-                    entry -> {
-                      KeyRecord key = read(entry);
-                      return key.name().equals(name)
-                          ? new RingRecord.KeyEntry(signedKey(change.apply(key)), entry.families())
-                          : entry;
-                    })
-                .toList());
+    return withKeys(keys ->
+        keys.stream()
+            .map(entry -> {
+              KeyRecord key = read(entry);
+              return key.name().equals(name)
+                  ? new RingRecord.KeyEntry(signedKey(change.apply(key)), entry.families())
+                  : entry;
+            })
+            .toList());
   }
 
   /** A key record as JWS of the swa key. */

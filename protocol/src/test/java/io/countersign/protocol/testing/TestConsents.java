@@ -98,13 +98,12 @@ public final class TestConsents {
             .header(key, request.request(), request.id());
     List<ConsentVotes.Vote> votes =
         signers.stream()
-            .map(
-                index ->
-                    new ConsentVotes.Vote(
-                        index,
-                        Octets.of(
-                            made.identity("device-" + index)
-                                .sign(SignedOctets.vote(header.hash(), index).toByteArray()))))
+            .map(index ->
+                new ConsentVotes.Vote(
+                    index,
+                    Octets.of(
+                        made.identity("device-" + index)
+                            .sign(SignedOctets.vote(header.hash(), index).toByteArray()))))
             .toList();
     return new ConsentVotes(request.jws().text(), 1, "parallel", row, votes);
   }

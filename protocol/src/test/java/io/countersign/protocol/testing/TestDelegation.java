@@ -38,14 +38,13 @@ public record TestDelegation(TestPeople people, Ring ring) {
   private RingChange add(
       RingChange change, String name, List<String> devices, UnaryOperator<Enrolment> place) {
     people.add(change, name, devices);
-    return change.policy(
-        policy -> {
-          Enrolment card =
-              place.apply(Enrolment.verified(policy.person(name).orElseThrow().enrolment()));
-          return policy
-              .with(new AccessPolicy.Person(name, "", "", card.sign(people.signer(name))))
-              .delegations(all -> all.enrolled(card));
-        });
+    return change.policy(policy -> {
+      Enrolment card =
+          place.apply(Enrolment.verified(policy.person(name).orElseThrow().enrolment()));
+      return policy
+          .with(new AccessPolicy.Person(name, "", "", card.sign(people.signer(name))))
+          .delegations(all -> all.enrolled(card));
+    });
   }
 
   /** Adds a role whose key is held at the first approvers' node. */

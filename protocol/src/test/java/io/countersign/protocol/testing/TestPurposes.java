@@ -85,16 +85,15 @@ public final class TestPurposes {
             signed.text(), List.of(PublicRecordEntry.of(key.shared())), key.receipts(made), false));
     List<RingRecord.AgentEntry> agents =
         last.agents().stream()
-            .map(
-                a ->
-                    new RingRecord.AgentEntry(
-                        a.name(),
-                        a.device(),
-                        a.node(),
-                        a.userKey(),
-                        a.notAfter(),
-                        a.revoked(),
-                        Stream.concat(a.keys().stream(), Stream.of(name)).toList()))
+            .map(a ->
+                new RingRecord.AgentEntry(
+                    a.name(),
+                    a.device(),
+                    a.node(),
+                    a.userKey(),
+                    a.notAfter(),
+                    a.revoked(),
+                    Stream.concat(a.keys().stream(), Stream.of(name)).toList()))
             .toList();
     RingRecord next =
         new RingRecord(

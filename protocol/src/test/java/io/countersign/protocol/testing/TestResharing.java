@@ -164,13 +164,12 @@ public final class TestResharing {
             order.devices().stream()
                 .map(one -> Optional.ofNullable(keys.get(one.name())))
                 .toList());
-    keys.replaceAll(
-        (name, key) ->
-            ContinuityKeys.naming(
-                order.acknowledgement(order.keyRecord(made.shared()), name),
-                key,
-                list,
-                signed -> Octets.of(identity(name).sign(signed.toByteArray()))));
+    keys.replaceAll((name, key) ->
+        ContinuityKeys.naming(
+            order.acknowledgement(order.keyRecord(made.shared()), name),
+            key,
+            list,
+            signed -> Octets.of(identity(name).sign(signed.toByteArray()))));
     return new AutomaticDrafts.Commit(order, made.shared(), keys);
   }
 }

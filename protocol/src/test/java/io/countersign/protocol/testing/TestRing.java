@@ -597,16 +597,15 @@ public final class TestRing {
       Map<String, Integer> quorums = new HashMap<>();
       List<KeyRecord.Device> devices =
           IntStream.rangeClosed(1, n)
-              .mapToObj(
-                  i -> {
-                    String device = "device-" + i;
-                    quorums.put(device, quorum);
-                    return new KeyRecord.Device(
-                        i,
-                        device,
-                        of(identities, device).publicKey().serial(),
-                        of(identityHex, device));
-                  })
+              .mapToObj(i -> {
+                String device = "device-" + i;
+                quorums.put(device, quorum);
+                return new KeyRecord.Device(
+                    i,
+                    device,
+                    of(identities, device).publicKey().serial(),
+                    of(identityHex, device));
+              })
               .toList();
       KeyRecord record =
           new KeyRecord(

@@ -109,10 +109,9 @@ class CapsuleTest {
 
   @Test
   void opensOnlyWithAnAdditiveSharing() {
-    assertThatThrownBy(
-            () ->
-                new CapsuleOpening(
-                    TestVectors.POLYZ_2_3.record(), capsule(STEPS.get(0)), Octets.EMPTY, ENGINE))
+    assertThatThrownBy(() ->
+            new CapsuleOpening(
+                TestVectors.POLYZ_2_3.record(), capsule(STEPS.get(0)), Octets.EMPTY, ENGINE))
         .hasMessageContaining("capsule:key");
   }
 

@@ -60,12 +60,11 @@ public record FrostFixture(Threshold threshold, List<BigInteger> polynomial) {
     Map<Integer, Octets> commitments = new TreeMap<>();
     nonces.forEach((device, own) -> commitments.put(device, own.commitment()));
     Map<Integer, Octets> partials = new TreeMap<>();
-    nonces.forEach(
-        (device, own) -> {
-          try (KeyShare share = share(device, engine)) {
-            partials.put(device, own.sign(record, share, commitments, message));
-          }
-        });
+    nonces.forEach((device, own) -> {
+      try (KeyShare share = share(device, engine)) {
+        partials.put(device, own.sign(record, share, commitments, message));
+      }
+    });
     CombineResult result =
         FrostCombiner.combine(record, commitments, partials, Optional.of(message));
     return ((CombineResult.Combined) result).signature().octets().toByteArray();

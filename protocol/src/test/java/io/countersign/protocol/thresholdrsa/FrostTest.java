@@ -157,22 +157,19 @@ class FrostTest {
     PublicRecord next =
         resharing.record(
             dealt.stream()
-                .map(
-                    one ->
-                        ReshareDealing.decode(
-                            plan, one.dealing().source(), one.dealing().encode(plan)))
+                .map(one ->
+                    ReshareDealing.decode(plan, one.dealing().source(), one.dealing().encode(plan)))
                 .toList());
     ResharePlan.checkSuccessor(key.record(), next);
     List<KeyShare> shares =
         Stream.of(2, 4, 5)
-            .map(
-                target ->
-                    KeyShare.of(
-                        next,
-                        target,
-                        resharing
-                            .share(next, target, dealt.stream().map(one -> one.of(target)).toList())
-                            .secrets()))
+            .map(target ->
+                KeyShare.of(
+                    next,
+                    target,
+                    resharing
+                        .share(next, target, dealt.stream().map(one -> one.of(target)).toList())
+                        .secrets()))
             .toList();
     Map<Integer, Octets> commitments = new TreeMap<>();
     assertThat(
@@ -201,22 +198,17 @@ class FrostTest {
   private static Map<Integer, Octets> sign(
       PublicRecord record, List<KeyShare> shares, Map<Integer, Octets> commitments) {
     Map<KeyShare, FrostNonces> nonces = new HashMap<>();
-    shares.forEach(
-        share ->
-            nonces.put(
-                share,
-                FrostNonces.generate(
-                    ENGINE,
-                    new SecureRandom(),
-                    new HeaderHash(MESSAGE.sha256()),
-                    share.secret(0))));
+    shares.forEach(share ->
+        nonces.put(
+            share,
+            FrostNonces.generate(
+                ENGINE, new SecureRandom(), new HeaderHash(MESSAGE.sha256()), share.secret(0))));
     nonces.forEach((share, pair) -> commitments.put(share.device(), pair.commitment()));
     Map<Integer, Octets> partials = new TreeMap<>();
-    nonces.forEach(
-        (share, pair) -> {
-          partials.put(share.device(), pair.sign(record, share, commitments, MESSAGE));
-          fails("attempt:nonce", () -> pair.sign(record, share, commitments, Octets.EMPTY));
-        });
+    nonces.forEach((share, pair) -> {
+      partials.put(share.device(), pair.sign(record, share, commitments, MESSAGE));
+      fails("attempt:nonce", () -> pair.sign(record, share, commitments, Octets.EMPTY));
+    });
     return partials;
   }
 

@@ -61,10 +61,9 @@ class ImportedEd25519Test {
     return Point.BASE
         .times(
             devices.stream()
-                .map(
-                    i ->
-                        new BigInteger(1, dealing.share(Family.FROST, i).octets(0))
-                            .multiply(Scalars.lagrange(devices, i)))
+                .map(i ->
+                    new BigInteger(1, dealing.share(Family.FROST, i).octets(0))
+                        .multiply(Scalars.lagrange(devices, i)))
                 .reduce(BigInteger.ZERO, BigInteger::add))
         .toString();
   }
@@ -93,9 +92,8 @@ class ImportedEd25519Test {
     String json = new String(Json.write(revised), StandardCharsets.UTF_8);
     for (String wrong :
         List.of(json.replace(ID, "01"), json.replace("\"imported\":true", "\"imported\":false"))) {
-      assertThatThrownBy(
-              () ->
-                  Json.read("key-record", wrong.getBytes(StandardCharsets.UTF_8), KeyRecord.class))
+      assertThatThrownBy(() ->
+              Json.read("key-record", wrong.getBytes(StandardCharsets.UTF_8), KeyRecord.class))
           .hasMessageContaining("minisign key id");
     }
   }

@@ -142,17 +142,15 @@ class ImportedSigningIT {
             attempt.key.getPrimeP(),
             "partial:unit");
 
-    bad.forEach(
-        (value, check) -> {
-          Combiner combiner = new Combiner(attempt.record);
-          List<PartialSignature> partials = attempt.with(1, value);
-          assertThat(combiner.combine(attempt.header, attempt.em, partials))
-              .isEqualTo(new BadPartials(List.of(new Culprit(1, check))));
-          // The square of y + N is that of y, so its proof holds.
-          assertThat(
-                  combiner.blame(attempt.header, attempt.em, partials, attempt.proofs()).culprits())
-              .containsExactly(new Culprit(1, check));
-        });
+    bad.forEach((value, check) -> {
+      Combiner combiner = new Combiner(attempt.record);
+      List<PartialSignature> partials = attempt.with(1, value);
+      assertThat(combiner.combine(attempt.header, attempt.em, partials))
+          .isEqualTo(new BadPartials(List.of(new Culprit(1, check))));
+      // The square of y + N is that of y, so its proof holds.
+      assertThat(combiner.blame(attempt.header, attempt.em, partials, attempt.proofs()).culprits())
+          .containsExactly(new Culprit(1, check));
+    });
   }
 
   /**

@@ -27,25 +27,20 @@ class ParallelVectorsTest {
 
   static Stream<Arguments> firstSessions() {
     return TestVectors.of(SigningMode.PARALLEL).stream()
-        .flatMap(
-            vectors ->
-                vectors.sessions().stream()
-                    .limit(1)
-                    .map(session -> Arguments.of(vectors, session)));
+        .flatMap(vectors ->
+            vectors.sessions().stream().limit(1).map(session -> Arguments.of(vectors, session)));
   }
 
   static Stream<Arguments> furtherSessions() {
     return TestVectors.of(SigningMode.PARALLEL).stream()
-        .flatMap(
-            vectors ->
-                vectors.sessions().stream().skip(1).map(session -> Arguments.of(vectors, session)));
+        .flatMap(vectors ->
+            vectors.sessions().stream().skip(1).map(session -> Arguments.of(vectors, session)));
   }
 
   static Stream<Arguments> negative() {
     return TestVectors.of(SigningMode.PARALLEL).stream()
-        .flatMap(
-            vectors ->
-                vectors.negative("combine").stream().map(node -> Arguments.of(vectors, node)));
+        .flatMap(vectors ->
+            vectors.negative("combine").stream().map(node -> Arguments.of(vectors, node)));
   }
 
   @ParameterizedTest
@@ -190,10 +185,9 @@ class ParallelVectorsTest {
 
   static List<PartialSignature> partials(JsonNode session) {
     return TestVectors.list(session.get("partials")).stream()
-        .map(
-            partial ->
-                new PartialSignature(
-                    partial.get("device").asInt(), TestVectors.number(partial.get("y"))))
+        .map(partial ->
+            new PartialSignature(
+                partial.get("device").asInt(), TestVectors.number(partial.get("y"))))
         .toList();
   }
 }

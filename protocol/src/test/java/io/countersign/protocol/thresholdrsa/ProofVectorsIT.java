@@ -11,10 +11,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ProofVectorsIT {
   static Stream<Arguments> negative() {
     return TestVectors.all().stream()
-        .flatMap(
-            vectors ->
-                vectors.negative("proof").stream()
-                    .map(node -> Arguments.of(vectors, node.get("name").asText(), node)));
+        .flatMap(vectors ->
+            vectors.negative("proof").stream()
+                .map(node -> Arguments.of(vectors, node.get("name").asText(), node)));
   }
 
   @ParameterizedTest(name = "{0}: {1}")

@@ -92,10 +92,9 @@ class ResharingChecksTest {
             "lengths",
             polyz(e, delta, 100, v),
             "lengths")
-        .forEach(
-            (next, reason) ->
-                assertThatThrownBy(() -> ResharePlan.checkSuccessor(POLY.record(), next))
-                    .hasMessageContaining(reason));
+        .forEach((next, reason) ->
+            assertThatThrownBy(() -> ResharePlan.checkSuccessor(POLY.record(), next))
+                .hasMessageContaining(reason));
   }
 
   @Test

@@ -98,9 +98,8 @@ class SafePrimesTest {
   void refusesOddShortAndEmptyWishes() {
     for (int bits : new int[] {511, 513, 256, 0}) {
       assertThatIllegalArgumentException()
-          .isThrownBy(
-              () ->
-                  SafePrimes.generate(bits, ModularPower.JAVA, new SecureRandom(), 1, count -> {}));
+          .isThrownBy(() ->
+              SafePrimes.generate(bits, ModularPower.JAVA, new SecureRandom(), 1, count -> {}));
     }
     assertThatIllegalArgumentException()
         .isThrownBy(

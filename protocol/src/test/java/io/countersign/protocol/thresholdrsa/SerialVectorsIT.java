@@ -24,10 +24,9 @@ class SerialVectorsIT {
 
   static Stream<Arguments> negative() {
     return TestVectors.of(Family.MULT).stream()
-        .flatMap(
-            vectors ->
-                vectors.negative("hop").stream()
-                    .map(node -> Arguments.of(vectors, node.get("name").asText(), node)));
+        .flatMap(vectors ->
+            vectors.negative("hop").stream()
+                .map(node -> Arguments.of(vectors, node.get("name").asText(), node)));
   }
 
   @ParameterizedTest

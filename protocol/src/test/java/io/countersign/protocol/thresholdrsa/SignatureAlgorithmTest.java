@@ -44,16 +44,11 @@ class SignatureAlgorithmTest {
     Octets salt = Octets.of(new byte[algorithm.saltLength()]);
 
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                algorithm.encode(
-                    dochash,
-                    salt,
-                    BigInteger.ONE
-                        .shiftLeft(400)
-                        .add(N)
-                        .mod(BigInteger.ONE.shiftLeft(400))
-                        .setBit(0)));
+        .isThrownBy(() ->
+            algorithm.encode(
+                dochash,
+                salt,
+                BigInteger.ONE.shiftLeft(400).add(N).mod(BigInteger.ONE.shiftLeft(400)).setBit(0)));
   }
 
   @ParameterizedTest

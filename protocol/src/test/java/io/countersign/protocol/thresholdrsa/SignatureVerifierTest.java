@@ -30,9 +30,8 @@ class SignatureVerifierTest {
     assertAccepted(algorithm, made.message(), made.valid());
     assertThat(made.invalid()).hasSizeGreaterThan(40);
     made.invalid()
-        .forEach(
-            (name, signature) ->
-                assertThat(verifies(algorithm, made.message(), signature)).as(name).isFalse());
+        .forEach((name, signature) ->
+            assertThat(verifies(algorithm, made.message(), signature)).as(name).isFalse());
   }
 
   /** A salt of zeros or ones looks like the padding or the separator before it. */

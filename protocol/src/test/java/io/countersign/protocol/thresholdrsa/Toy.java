@@ -77,11 +77,10 @@ final class Toy {
     BigInteger v = VerificationBase.derive(group, E);
     List<List<BigInteger>> values =
         Arrays.stream(parts)
-            .map(
-                row ->
-                    Arrays.stream(row)
-                        .mapToObj(part -> group.pow(v, BigInteger.valueOf(part)))
-                        .toList())
+            .map(row ->
+                Arrays.stream(row)
+                    .mapToObj(part -> group.pow(v, BigInteger.valueOf(part)))
+                    .toList())
             .toList();
     return new PublicRecord(
         family,

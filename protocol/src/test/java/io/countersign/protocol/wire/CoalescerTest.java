@@ -34,11 +34,9 @@ class CoalescerTest {
 
     assertThat(coalescer.flush())
         .singleElement()
-        .satisfies(
-            entry ->
-                assertThat(entry.body())
-                    .isEqualTo(
-                        Map.of("check", "request:key", "notRecorded", 1000L - Coalescer.BURST)));
+        .satisfies(entry ->
+            assertThat(entry.body())
+                .isEqualTo(Map.of("check", "request:key", "notRecorded", 1000L - Coalescer.BURST)));
     assertThat(coalescer.note("refused", "request:key", null, "")).isPresent();
   }
 

@@ -71,11 +71,10 @@ class RefusalTest {
     assertThat(state.engine()).hasSize(64).doesNotContain("\u001b", "\n");
     assertThat(state.alarms())
         .hasSize(32)
-        .allSatisfy(
-            alarm -> {
-              assertThat(alarm.event()).hasSize(64).doesNotContain("\u001b", "\n");
-              assertThat(alarm.severity()).hasSize(64).doesNotContain("\u001b", "\n");
-            });
+        .allSatisfy(alarm -> {
+          assertThat(alarm.event()).hasSize(64).doesNotContain("\u001b", "\n");
+          assertThat(alarm.severity()).hasSize(64).doesNotContain("\u001b", "\n");
+        });
     assertThat(state.keys())
         .hasSize(256)
         .allSatisfy(key -> assertThat(key).hasSize(64).doesNotContain("\u001b", "\n"));

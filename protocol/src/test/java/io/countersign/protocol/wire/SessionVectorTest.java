@@ -163,18 +163,16 @@ class SessionVectorTest {
   private Ring ring(IdentitySigner identity, AgreementKey sender, AgreementKey recipient) {
     RingForge forge = new RingForge(testRing);
     return forge.open(
-        forge.withParties(
-            parties ->
-                parties.stream()
-                    .map(
-                        p ->
-                            switch (p.name()) {
-                              case TestRing.COORDINATOR ->
-                                  party(p, hex(identity.publicKey().spki()), hex(sender.spki()));
-                              case "device-1" -> party(p, p.identity(), hex(recipient.spki()));
-                              default -> p;
-                            })
-                    .toList()));
+        forge.withParties(parties ->
+            parties.stream()
+                .map(p ->
+                    switch (p.name()) {
+                      case TestRing.COORDINATOR ->
+                          party(p, hex(identity.publicKey().spki()), hex(sender.spki()));
+                      case "device-1" -> party(p, p.identity(), hex(recipient.spki()));
+                      default -> p;
+                    })
+                .toList()));
   }
 
   private static PartyEntry party(PartyEntry p, String identity, String agreement) {

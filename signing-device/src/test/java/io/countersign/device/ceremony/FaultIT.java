@@ -290,37 +290,32 @@ class FaultIT {
     assertThat(fault.check()).isEqualTo(check);
     assertThat(fault.who()).isEqualTo(who);
     assertThat(run.seats.values())
-        .allSatisfy(
-            seat -> {
-              assertThat(seat.stopped()).contains(fault);
-              assertThat(seat.installed()).isEmpty();
-              assertThat(seat.places().secrets()).doesNotExist();
-            });
+        .allSatisfy(seat -> {
+          assertThat(seat.stopped()).contains(fault);
+          assertThat(seat.installed()).isEmpty();
+          assertThat(seat.places().secrets()).doesNotExist();
+        });
   }
 
   @Test
   void namesWhoContributesWithoutAProof() {
-    contribute(
-        own ->
-            new CeremonyMessage.Contribution(
-                Octets.ofHex(Point.BASE + own.commitments().hex().substring(64)),
-                own.salt(),
-                own.subShares()));
+    contribute(own ->
+        new CeremonyMessage.Contribution(
+            Octets.ofHex(Point.BASE + own.commitments().hex().substring(64)),
+            own.salt(),
+            own.subShares()));
     assertStopped("ceremony:dealt", "birch");
     assertProven(true);
   }
 
   @Test
   void namesWhoContributesAWrongSubShare() {
-    contribute(
-        own ->
-            new CeremonyMessage.Contribution(
-                Octets.ofHex(
-                    own.commitments()
-                        .hex()
-                        .replaceFirst("(?<=^.{64}).{64}", Point.BASE.toString())),
-                own.salt(),
-                own.subShares()));
+    contribute(own ->
+        new CeremonyMessage.Contribution(
+            Octets.ofHex(
+                own.commitments().hex().replaceFirst("(?<=^.{64}).{64}", Point.BASE.toString())),
+            own.salt(),
+            own.subShares()));
     assertStopped("ceremony:share", "birch");
   }
 

@@ -146,30 +146,28 @@ final class Fixture {
     List<Plan.Seat> seats = ring.seats(Role.DEVICE);
     List<RingRecord.PartyEntry> devices =
         seats.stream()
-            .map(
-                seat ->
-                    new RingRecord.PartyEntry(
-                        seat.name(),
-                        seat.role(),
-                        seat.address(),
-                        hex.formatHex(keys(seat.name()).identity().publicKey().spki()),
-                        hex.formatHex(keys(seat.name()).agreement()),
-                        hex.formatHex(keys(seat.name()).tls()),
-                        "",
-                        false))
+            .map(seat ->
+                new RingRecord.PartyEntry(
+                    seat.name(),
+                    seat.role(),
+                    seat.address(),
+                    hex.formatHex(keys(seat.name()).identity().publicKey().spki()),
+                    hex.formatHex(keys(seat.name()).agreement()),
+                    hex.formatHex(keys(seat.name()).tls()),
+                    "",
+                    false))
             .toList();
     List<RingRecord.AgentEntry> people =
         ring.agents().stream()
-            .map(
-                agent ->
-                    new RingRecord.AgentEntry(
-                        agent.name(),
-                        agent.device(),
-                        agent.node(),
-                        card(agent.name()),
-                        ring.notAfter(),
-                        false,
-                        agent.keys()))
+            .map(agent ->
+                new RingRecord.AgentEntry(
+                    agent.name(),
+                    agent.device(),
+                    agent.node(),
+                    card(agent.name()),
+                    ring.notAfter(),
+                    false,
+                    agent.keys()))
             .toList();
     List<PlanKey> keys = List.of(key("release", "document", List.of("parallel")));
     return new Plan(

@@ -214,21 +214,20 @@ class FurtherKeysIT {
 
   private static void refused(String words, RingBefore ring) {
     Plan p = Fixture.further();
-    assertThatThrownBy(
-            () ->
-                new Plan(
-                    p.v(),
-                    p.ring(),
-                    p.nonce(),
-                    p.issued(),
-                    p.notAfter(),
-                    p.lead(),
-                    p.seats(),
-                    p.agents(),
-                    p.keys(),
-                    p.guard(),
-                    p.manufacturers(),
-                    ring))
+    assertThatThrownBy(() ->
+            new Plan(
+                p.v(),
+                p.ring(),
+                p.nonce(),
+                p.issued(),
+                p.notAfter(),
+                p.lead(),
+                p.seats(),
+                p.agents(),
+                p.keys(),
+                p.guard(),
+                p.manufacturers(),
+                ring))
         .isInstanceOf(EvidenceException.class)
         .hasMessageContaining(words);
   }

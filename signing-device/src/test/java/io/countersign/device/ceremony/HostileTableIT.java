@@ -225,11 +225,10 @@ class HostileTableIT {
 
     assertThat(run.stopped().orElseThrow().check()).isEqualTo("ceremony:aborted");
     assertThat(run.seats.values())
-        .allSatisfy(
-            seat -> {
-              assertThat(seat.stopped()).isEqualTo(run.stopped());
-              assertThat(seat.installed()).isEmpty();
-            });
+        .allSatisfy(seat -> {
+          assertThat(seat.stopped()).isEqualTo(run.stopped());
+          assertThat(seat.installed()).isEmpty();
+        });
   }
 
   @Test

@@ -194,12 +194,11 @@ class NoDealerIT {
                     p.roster(),
                     p.round(),
                     p.parts().stream()
-                        .map(
-                            part ->
-                                new CeremonyMessage.Part(
-                                    part.output(),
-                                    "00".repeat(zeros) + part.y().substring(64),
-                                    part.proof()))
+                        .map(part ->
+                            new CeremonyMessage.Part(
+                                part.output(),
+                                "00".repeat(zeros) + part.y().substring(64),
+                                part.proof()))
                         .toList())
                 : message);
 

@@ -86,12 +86,11 @@ class RestartIT {
     }
     assertThat(run.stopped().orElseThrow().check()).isEqualTo("ceremony:aborted");
     assertThat(run.seats.values())
-        .allSatisfy(
-            seat -> {
-              assertThat(seat.stopped()).isEqualTo(run.stopped());
-              assertThat(seat.installed()).isEmpty();
-              assertThat(seat.places().secrets()).doesNotExist();
-            });
+        .allSatisfy(seat -> {
+          assertThat(seat.stopped()).isEqualTo(run.stopped());
+          assertThat(seat.installed()).isEmpty();
+          assertThat(seat.places().secrets()).doesNotExist();
+        });
   }
 
   @ParameterizedTest

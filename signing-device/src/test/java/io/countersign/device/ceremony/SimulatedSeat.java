@@ -112,12 +112,11 @@ final class SimulatedSeat {
   /** Schedules an event that is dropped if the participant restarts first. */
   private void soon(Runnable event) {
     int now = life;
-    simulation.soon(
-        () -> {
-          if (life == now) {
-            event.run();
-          }
-        });
+    simulation.soon(() -> {
+      if (life == now) {
+        event.run();
+      }
+    });
   }
 
   private void carryOut(SeatStep step) {

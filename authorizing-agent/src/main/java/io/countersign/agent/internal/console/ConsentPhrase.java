@@ -52,13 +52,12 @@ final class ConsentPhrase {
     try (DerivedKey key = DerivedKey.of(bytes)) {
       return KeyWrap.open(key, Octets.EMPTY, Octets.of(RandomTokens.decode(account.key().bundle())))
           .map(bundle -> new String(bundle, UTF_8))
-          .orElseThrow(
-              () ->
-                  new EvidenceException(
-                      CHECK,
-                      ("that is not the consent phrase of %s: ask them to repeat it. If it is what their page showed, someone else"
-                              + " has enrolled under the name: erase it and invite them again")
-                          .formatted(account.name())));
+          .orElseThrow(() ->
+              new EvidenceException(
+                  CHECK,
+                  ("that is not the consent phrase of %s: ask them to repeat it. If it is what their page showed, someone else"
+                          + " has enrolled under the name: erase it and invite them again")
+                      .formatted(account.name())));
     } finally {
       Arrays.fill(bytes, (byte) 0);
     }

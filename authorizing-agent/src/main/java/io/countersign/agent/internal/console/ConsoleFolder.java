@@ -103,12 +103,11 @@ public final class ConsoleFolder {
     Account account =
         account(Name.require("agent", name))
             .filter(found -> !isMarked(name))
-            .orElseThrow(
-                () ->
-                    new EvidenceException(
-                        "console:consent",
-                        "%s has not enrolled on this node: they must first open the link from 'countersign member account invite'"
-                            .formatted(name)));
+            .orElseThrow(() ->
+                new EvidenceException(
+                    "console:consent",
+                    "%s has not enrolled on this node: they must first open the link from 'countersign member account invite'"
+                        .formatted(name)));
     if (!account.consented()) {
       files.write(
           name + CONSENT,

@@ -31,11 +31,10 @@ final class Registration {
   Calls.Invited invited(String secret) {
     ConsoleFolder.Invitation found =
         findInvitation(secret)
-            .orElseThrow(
-                () ->
-                    new Refusal(
-                        Refusal.Code.INVITATION,
-                        "This invitation was already used, has expired or is incomplete. Ask for a new link."));
+            .orElseThrow(() ->
+                new Refusal(
+                    Refusal.Code.INVITATION,
+                    "This invitation was already used, has expired or is incomplete. Ask for a new link."));
     return new Calls.Invited(
         found.name(), found.device(), found.device().isEmpty(), found.until(), parts.node());
   }

@@ -75,17 +75,15 @@ final class SecondFactors {
     Account.Factors after =
         given.isTotp()
             ? verifyCode(name, before.with(setup.totp(), 0), given.response())
-                .orElseThrow(
-                    () ->
-                        refusal(
-                            "The code is wrong. Check the key in the app and the time on your phone, then enter the next code."))
+                .orElseThrow(() ->
+                    refusal(
+                        "The code is wrong. Check the key in the app and the time on your phone, then enter the next code."))
             : passkeys
                 .flatMap(site -> site.register(given.response(), setup.challenge()))
                 .map(before::with)
-                .orElseThrow(
-                    () ->
-                        refusal(
-                            "The passkey was not accepted. Open the console at its configured address, or use an authenticator app."));
+                .orElseThrow(() ->
+                    refusal(
+                        "The passkey was not accepted. Open the console at its configured address, or use an authenticator app."));
     setups.end(token);
     return after;
   }

@@ -125,11 +125,10 @@ final class SignIn {
         sessions
             .use(token, parts.clock().instant())
             .filter(session -> session.proven() == proven)
-            .flatMap(
-                session ->
-                    accounts
-                        .find(session.name())
-                        .filter(found -> found.key().serial().equals(session.serial())))
+            .flatMap(session ->
+                accounts
+                    .find(session.name())
+                    .filter(found -> found.key().serial().equals(session.serial())))
             .orElseThrow(
                 () -> new Refusal(Refusal.Code.SESSION, "Your session has ended. Sign in again."));
     Optional<Refusal> objection = accounts.objection(account);
@@ -179,10 +178,9 @@ final class SignIn {
   void reportFailures() {
     Instant now = parts.clock().instant();
     if (!failures.isEmpty() && !now.isBefore(nextReport)) {
-      failures.forEach(
-          (name, count) ->
-              accounts.audit(
-                  LogEntry.of("console-sign-in-failed", Map.of("agent", name, "count", count))));
+      failures.forEach((name, count) ->
+          accounts.audit(
+              LogEntry.of("console-sign-in-failed", Map.of("agent", name, "count", count))));
       failures.clear();
       nextReport = now.plus(REPORT_INTERVAL);
     }

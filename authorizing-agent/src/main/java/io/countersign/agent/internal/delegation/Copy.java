@@ -134,20 +134,15 @@ record Copy(
     Predicate<String> inForce =
         name -> ring.agent(name).filter(one -> !ring.revokes(one)).isPresent();
     return terms()
-        .map(
-            terms ->
-                terms.names().stream()
-                    .filter(inForce)
-                    .filter(
-                        name ->
-                            terms
-                                .delegates()
-                                .contains(DelegationCertificate.Delegate.of(ring, name))))
-        .orElseGet(
-            () ->
-                ring.policy().delegations().role(principal).stream()
-                    .flatMap(role -> role.holders().stream())
-                    .filter(inForce))
+        .map(terms ->
+            terms.names().stream()
+                .filter(inForce)
+                .filter(name ->
+                    terms.delegates().contains(DelegationCertificate.Delegate.of(ring, name))))
+        .orElseGet(() ->
+            ring.policy().delegations().role(principal).stream()
+                .flatMap(role -> role.holders().stream())
+                .filter(inForce))
         .toList();
   }
 

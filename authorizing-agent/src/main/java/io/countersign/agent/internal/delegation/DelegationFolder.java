@@ -70,12 +70,11 @@ final class DelegationFolder {
     for (Path file : files(BALLOT)) {
       if (file.getFileName().toString().startsWith(prefix)) {
         readable(file, DelegationFolder::parseBallot)
-            .ifPresent(
-                ballot ->
-                    ballot
-                        .statements()
-                        .keySet()
-                        .forEach(name -> ends.merge(name, ballot.until(), Math::max)));
+            .ifPresent(ballot ->
+                ballot
+                    .statements()
+                    .keySet()
+                    .forEach(name -> ends.merge(name, ballot.until(), Math::max)));
       }
     }
     return ends;
@@ -112,12 +111,11 @@ final class DelegationFolder {
     if (!Files.isDirectory(folder)) {
       return List.of();
     }
-    return io(
-        () -> {
-          try (Stream<Path> all = Files.list(folder)) {
-            return all.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
-          }
-        });
+    return io(() -> {
+      try (Stream<Path> all = Files.list(folder)) {
+        return all.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
+      }
+    });
   }
 
   private <T> Optional<T> readable(Path file, Function<byte[], T> parser) {

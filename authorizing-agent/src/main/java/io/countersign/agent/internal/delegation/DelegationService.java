@@ -382,12 +382,11 @@ public final class DelegationService implements HeldKeyService.Hooks {
         .copy(DelegationCalls.copyId(principal, certificate))
         .map(history::completed)
         .map(copy -> endings.endIfDue(copy, ring))
-        .orElseThrow(
-            () ->
-                new EvidenceException(
-                    DelegationCalls.UNKNOWN,
-                    "node %s has no key for this delegation of %s: it has ended, or must be made again"
-                        .formatted(node, principal)));
+        .orElseThrow(() ->
+            new EvidenceException(
+                DelegationCalls.UNKNOWN,
+                "node %s has no key for this delegation of %s: it has ended, or must be made again"
+                    .formatted(node, principal)));
   }
 
   private static void requireInForce(Copy copy) {

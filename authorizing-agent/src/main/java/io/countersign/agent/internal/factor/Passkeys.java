@@ -109,41 +109,37 @@ public final class Passkeys {
    * Checks the JSON of a new credential, from an untrusted source. Returns empty if it is wrong.
    */
   public Optional<Credential> register(String json, String challenge) {
-    return checked(
-        () -> {
-          Attestation given = read(json, Created.class).response();
-          List<PublicKeyCredentialParameters> algorithms =
-              Stream.of(
-                      COSEAlgorithmIdentifier.ES256,
-                      COSEAlgorithmIdentifier.EdDSA,
-                      COSEAlgorithmIdentifier.RS256)
-                  .map(
-                      one ->
-                          new PublicKeyCredentialParameters(
-                              PublicKeyCredentialType.PUBLIC_KEY, one))
-                  .toList();
-          RegistrationRequest request =
-              new RegistrationRequest(
-                  RandomTokens.decode(given.attestationObject()),
-                  RandomTokens.decode(given.clientDataJSON()));
-          return Optional.ofNullable(
-                  Library.MANAGER
-                      .verify(
-                          request,
-                          new RegistrationParameters(server(challenge), algorithms, false, true))
-                      .getAttestationObject())
-              .flatMap(attested -> credential(attested.getAuthenticatorData()));
-        });
+    return checked(() -> {
+      Attestation given = read(json, Created.class).response();
+      List<PublicKeyCredentialParameters> algorithms =
+          Stream.of(
+                  COSEAlgorithmIdentifier.ES256,
+                  COSEAlgorithmIdentifier.EdDSA,
+                  COSEAlgorithmIdentifier.RS256)
+              .map(
+                  one -> new PublicKeyCredentialParameters(PublicKeyCredentialType.PUBLIC_KEY, one))
+              .toList();
+      RegistrationRequest request =
+          new RegistrationRequest(
+              RandomTokens.decode(given.attestationObject()),
+              RandomTokens.decode(given.clientDataJSON()));
+      return Optional.ofNullable(
+              Library.MANAGER
+                  .verify(
+                      request,
+                      new RegistrationParameters(server(challenge), algorithms, false, true))
+                  .getAttestationObject())
+          .flatMap(attested -> credential(attested.getAuthenticatorData()));
+    });
   }
 
   private static Optional<Credential> credential(AuthenticatorData<?> made) {
     return Optional.ofNullable(made.getAttestedCredentialData())
-        .map(
-            data ->
-                new Credential(
-                    RandomTokens.encode(data.getCredentialId()),
-                    Octets.of(Library.DATA.convert(data)),
-                    made.getSignCount()));
+        .map(data ->
+            new Credential(
+                RandomTokens.encode(data.getCredentialId()),
+                Octets.of(Library.DATA.convert(data)),
+                made.getSignCount()));
   }
 
   /**
@@ -154,35 +150,34 @@ public final class Passkeys {
    *     wrong
    */
   public Optional<Credential> verify(String json, String challenge, List<Credential> registered) {
-    return checked(
-        () -> {
-          Got got = read(json, Got.class);
-          Optional<Credential> known =
-              registered.stream().filter(one -> one.id().equals(got.id())).findFirst();
-          Credential used = known.orElse(new Credential(got.id(), Library.DECOY, 0));
-          Assertion given = got.response();
-          AuthenticationRequest request =
-              new AuthenticationRequest(
-                  RandomTokens.decode(got.id()),
-                  RandomTokens.decode(given.authenticatorData()),
-                  RandomTokens.decode(given.clientDataJSON()),
-                  RandomTokens.decode(given.signature()));
-          CredentialRecordImpl stored =
-              new CredentialRecordImpl(
-                  new NoneAttestationStatement(),
-                  null,
-                  null,
-                  null,
-                  used.counter(),
-                  Library.DATA.convert(used.data().toByteArray()),
-                  new AuthenticationExtensionsAuthenticatorOutputs<>(),
-                  null,
-                  null,
-                  null);
-          Library.MANAGER.verify(
-              request, new AuthenticationParameters(server(challenge), stored, null, false, true));
-          return known.map(one -> new Credential(one.id(), one.data(), stored.getCounter()));
-        });
+    return checked(() -> {
+      Got got = read(json, Got.class);
+      Optional<Credential> known =
+          registered.stream().filter(one -> one.id().equals(got.id())).findFirst();
+      Credential used = known.orElse(new Credential(got.id(), Library.DECOY, 0));
+      Assertion given = got.response();
+      AuthenticationRequest request =
+          new AuthenticationRequest(
+              RandomTokens.decode(got.id()),
+              RandomTokens.decode(given.authenticatorData()),
+              RandomTokens.decode(given.clientDataJSON()),
+              RandomTokens.decode(given.signature()));
+      CredentialRecordImpl stored =
+          new CredentialRecordImpl(
+              new NoneAttestationStatement(),
+              null,
+              null,
+              null,
+              used.counter(),
+              Library.DATA.convert(used.data().toByteArray()),
+              new AuthenticationExtensionsAuthenticatorOutputs<>(),
+              null,
+              null,
+              null);
+      Library.MANAGER.verify(
+          request, new AuthenticationParameters(server(challenge), stored, null, false, true));
+      return known.map(one -> new Credential(one.id(), one.data(), stored.getCounter()));
+    });
   }
 
   private ServerProperty server(String challenge) {

@@ -39,15 +39,14 @@ public final class PrivateFolder {
     if (!Files.isDirectory(folder)) {
       return List.of();
     }
-    return io(
-        () -> {
-          try (Stream<Path> all = Files.list(folder)) {
-            return all.map(file -> file.getFileName().toString())
-                .filter(name -> name.endsWith(suffix))
-                .sorted()
-                .toList();
-          }
-        });
+    return io(() -> {
+      try (Stream<Path> all = Files.list(folder)) {
+        return all.map(file -> file.getFileName().toString())
+            .filter(name -> name.endsWith(suffix))
+            .sorted()
+            .toList();
+      }
+    });
   }
 
   /** Reads the files that end with a suffix. */
@@ -57,14 +56,13 @@ public final class PrivateFolder {
 
   /** Reads a file. A damaged one counts as missing, so that it does not stop the others. */
   public <T> Optional<T> read(String file, Class<T> type) {
-    return io(
-        () -> {
-          try {
-            return Optional.of(Json.read("file", Files.readAllBytes(folder.resolve(file)), type));
-          } catch (NoSuchFileException | EvidenceException unusable) {
-            return Optional.empty();
-          }
-        });
+    return io(() -> {
+      try {
+        return Optional.of(Json.read("file", Files.readAllBytes(folder.resolve(file)), type));
+      } catch (NoSuchFileException | EvidenceException unusable) {
+        return Optional.empty();
+      }
+    });
   }
 
   /** Creates or replaces a file atomically. */
@@ -87,14 +85,13 @@ public final class PrivateFolder {
 
   /** Returns the path of a file, and creates the folder if it is missing. */
   public Path place(String file) {
-    return io(
-        () -> {
-          if (!Files.isDirectory(folder)) {
-            Files.createDirectories(folder, FileAccess.privateDirectory(folder));
-            DurableFiles.syncParent(folder);
-          }
-          return folder.resolve(file);
-        });
+    return io(() -> {
+      if (!Files.isDirectory(folder)) {
+        Files.createDirectories(folder, FileAccess.privateDirectory(folder));
+        DurableFiles.syncParent(folder);
+      }
+      return folder.resolve(file);
+    });
   }
 
   /**
@@ -108,17 +105,16 @@ public final class PrivateFolder {
   }
 
   private static boolean overwrite(Path file) {
-    return io(
-        () -> {
-          try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            DurableFiles.writeAndSync(channel, new byte[Math.toIntExact(channel.size())]);
-            Files.delete(file);
-          } catch (NoSuchFileException gone) {
-            return false;
-          }
-          DurableFiles.syncParent(file);
-          return true;
-        });
+    return io(() -> {
+      try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+        DurableFiles.writeAndSync(channel, new byte[Math.toIntExact(channel.size())]);
+        Files.delete(file);
+      } catch (NoSuchFileException gone) {
+        return false;
+      }
+      DurableFiles.syncParent(file);
+      return true;
+    });
   }
 
   private static <T> T io(Io<T> action) {

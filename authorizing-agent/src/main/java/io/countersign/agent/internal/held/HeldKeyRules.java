@@ -28,12 +28,11 @@ final class HeldKeyRules {
     return ring.agent(name)
         .filter(agent -> !ring.revokes(agent) && !ring.revokes(node))
         .filter(agent -> ring.policy().delegations().nodesOf(name).contains(node))
-        .orElseThrow(
-            () ->
-                new EvidenceException(
-                    "held:record",
-                    "record %d does not let %s hold the key of %s: wait until one that does is in force"
-                        .formatted(ring.sequence(), Name.printable(node), Name.printable(name))));
+        .orElseThrow(() ->
+            new EvidenceException(
+                "held:record",
+                "record %d does not let %s hold the key of %s: wait until one that does is in force"
+                    .formatted(ring.sequence(), Name.printable(node), Name.printable(name))));
   }
 
   /**

@@ -311,10 +311,8 @@ public final class HeldKeyService {
 
   private static DerivedKey authentic(DerivedKey bound, Octets context, Octets wrapped) {
     return KeyWrap.unwrap(bound, context, wrapped)
-        .orElseThrow(
-            () ->
-                new EvidenceException(
-                    "held:call", "the card did not make this call for this message"));
+        .orElseThrow(() ->
+            new EvidenceException("held:call", "the card did not make this call for this message"));
   }
 
   private HeldAnswer countWrongPin(HeldCall call, StoredKey key, KeyState state) {

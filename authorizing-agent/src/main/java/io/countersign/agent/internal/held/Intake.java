@@ -51,10 +51,9 @@ final class Intake {
   DerivedKey authKey(StoredKey key) {
     try (DerivedKey storage = storageKey()) {
       return KeyWrap.unwrap(storage, key.userKey(), key.authKey())
-          .orElseThrow(
-              () ->
-                  new EvidenceException(
-                      "held-key", "the key's file is damaged or another node's: replace the card"));
+          .orElseThrow(() ->
+              new EvidenceException(
+                  "held-key", "the key's file is damaged or another node's: replace the card"));
     }
   }
 
@@ -79,10 +78,8 @@ final class Intake {
         ClearKey key =
             HeldKey.unwrap(with, context, given.parcel().wrapped(), agent.userKey())
                 .map(opened -> new ClearKey(agent.name(), opened))
-                .orElseThrow(
-                    () ->
-                        new EvidenceException(
-                            "held:copy", "the copy is for another node or card"))) {
+                .orElseThrow(() ->
+                    new EvidenceException("held:copy", "the copy is for another node or card"))) {
       byte[] unused = key.sign(context.toByteArray());
       return store(key, given.setup());
     } catch (IllegalStateException e) {

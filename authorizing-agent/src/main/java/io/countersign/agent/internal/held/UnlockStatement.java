@@ -47,10 +47,9 @@ public record UnlockStatement(
     Ring.Agent signer =
         ring.agent(statement.agent())
             .filter(agent -> !ring.revokes(agent) && now.getEpochSecond() <= agent.notAfter())
-            .orElseThrow(
-                () ->
-                    new EvidenceException(
-                        HeldAnswer.REFUSED, statement.agent() + " has no valid card in this ring"));
+            .orElseThrow(() ->
+                new EvidenceException(
+                    HeldAnswer.REFUSED, statement.agent() + " has no valid card in this ring"));
     jws.verify("RS256", signer.serial(), signer::verify, HeldAnswer.REFUSED);
     return statement;
   }

@@ -132,12 +132,11 @@ class KeyStoreTest extends StoreFixture {
               "/sign-in", new Calls.Attempt("ada", "", WRONG),
               "/sign-out", new Calls.BySession("none"),
               "/account", new Calls.BySession("none"))
-          .forEach(
-              (target, body) -> {
-                byte[] call = page.seal(Call.post(target, "", Json.write(body)));
-                assertThat(page.open(call, store.serve(call, source)).status())
-                    .isEqualTo(page.open(call, store.serve(call, source)).status());
-              });
+          .forEach((target, body) -> {
+            byte[] call = page.seal(Call.post(target, "", Json.write(body)));
+            assertThat(page.open(call, store.serve(call, source)).status())
+                .isEqualTo(page.open(call, store.serve(call, source)).status());
+          });
 
       byte[] call = page.seal(Call.post("/sign-in", "", Json.write(attempt())));
       assertThat(page.open(call, store.serve(call, source)).status()).isEqualTo(200);

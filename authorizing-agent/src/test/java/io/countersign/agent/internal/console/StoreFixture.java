@@ -234,11 +234,10 @@ abstract class StoreFixture implements KeyStoreService.Host {
             end,
             false,
             List.of(RingRecord.SWA, TestRing.MAIN)));
-    change.policy(
-        policy ->
-            policy
-                .with(new AccessPolicy.Person("ada", "", "", signed))
-                .delegations(all -> all.enrolled(card)));
+    change.policy(policy ->
+        policy
+            .with(new AccessPolicy.Person("ada", "", "", signed))
+            .delegations(all -> all.enrolled(card)));
     texts.add(people.take(ring, change));
   }
 }

@@ -27,10 +27,8 @@ class TotpTest {
             "279037",
             20000000000L,
             "353130")
-        .forEach(
-            (time, code) ->
-                assertThat(Totp.code(SECRET, Totp.step(Instant.ofEpochSecond(time))))
-                    .isEqualTo(code));
+        .forEach((time, code) ->
+            assertThat(Totp.code(SECRET, Totp.step(Instant.ofEpochSecond(time)))).isEqualTo(code));
     assertThat(Totp.uri(SECRET, "My ring", "ada"))
         .isEqualTo(
             "otpauth://totp/My%20ring:ada?secret=GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ&issuer=My%20ring");

@@ -183,29 +183,28 @@ class HeldKeyTest {
             new TestDelegation(people, ring).plain("bo", "ada", now.plusSeconds(600)), List.of());
 
     Map.of("ada", Via.NONE, "bo", delegated)
-        .forEach(
-            (agent, via) -> {
-              Approval approval =
-                  new Approval(
-                      1,
-                      request.id().hex(),
-                      device.name(),
-                      device.serial(),
-                      request.request().digest(),
-                      "main",
-                      "document",
-                      agent,
-                      now.getEpochSecond(),
-                      now.getEpochSecond() + 60);
-              String signed =
-                  ApprovalV2.of(approval, AgentKind.PERSON, "", via)
-                      .withSeen(Seen.MATCHED)
-                      .sign(serial(), card::sign)
-                      .jws()
-                      .text();
-              assertThat(SignedApproval.verified(signed, request, ring, device, now).seen())
-                  .contains(Seen.MATCHED);
-            });
+        .forEach((agent, via) -> {
+          Approval approval =
+              new Approval(
+                  1,
+                  request.id().hex(),
+                  device.name(),
+                  device.serial(),
+                  request.request().digest(),
+                  "main",
+                  "document",
+                  agent,
+                  now.getEpochSecond(),
+                  now.getEpochSecond() + 60);
+          String signed =
+              ApprovalV2.of(approval, AgentKind.PERSON, "", via)
+                  .withSeen(Seen.MATCHED)
+                  .sign(serial(), card::sign)
+                  .jws()
+                  .text();
+          assertThat(SignedApproval.verified(signed, request, ring, device, now).seen())
+              .contains(Seen.MATCHED);
+        });
   }
 
   @Test
@@ -272,11 +271,10 @@ class HeldKeyTest {
     List<CompletableFuture<Void>> sessions =
         Stream.generate(() -> open(PIN))
             .limit(4)
-            .map(
-                card ->
-                    CompletableFuture.runAsync(
-                        () -> IntStream.range(0, 3).forEach(i -> card.verifyPin()),
-                        task -> new Thread(task).start()))
+            .map(card ->
+                CompletableFuture.runAsync(
+                    () -> IntStream.range(0, 3).forEach(i -> card.verifyPin()),
+                    task -> new Thread(task).start()))
             .toList();
     sessions.forEach(CompletableFuture::join);
     assertThat(status().counter()).isEqualTo(13);

@@ -84,12 +84,11 @@ public record Body(OptionalLong length, BodySource source) {
             result
                 .copy()
                 .orTimeout(time.toMillis(), TimeUnit.MILLISECONDS)
-                .whenComplete(
-                    (bytes, late) -> {
-                      if (!result.isDone()) {
-                        result.completeExceptionally(new BodyException(Reason.TOO_SLOW));
-                      }
-                    });
+                .whenComplete((bytes, late) -> {
+                  if (!result.isDone()) {
+                    result.completeExceptionally(new BodyException(Reason.TOO_SLOW));
+                  }
+                });
       }
       return result;
     }

@@ -67,12 +67,11 @@ final class ReplySender extends IteratingNestedCallback {
         CompletableFuture.completedFuture(pieces)
             .thenComposeAsync(BodySource::next, threads)
             .thenAccept(this::write)
-            .whenComplete(
-                (written, failure) -> {
-                  if (failure != null) {
-                    failed(failure);
-                  }
-                });
+            .whenComplete((written, failure) -> {
+              if (failure != null) {
+                failed(failure);
+              }
+            });
     return Action.SCHEDULED;
   }
 

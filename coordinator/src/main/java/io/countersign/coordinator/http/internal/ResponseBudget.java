@@ -56,11 +56,10 @@ public final class ResponseBudget {
         pieces
             .closed
             .completeOnTimeout(true, READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-            .thenRun(
-                () -> {
-                  pieces.unread = null;
-                  end(caller, length);
-                });
+            .thenRun(() -> {
+              pieces.unread = null;
+              end(caller, length);
+            });
     return response.streaming(new Body(OptionalLong.of(length), pieces));
   }
 

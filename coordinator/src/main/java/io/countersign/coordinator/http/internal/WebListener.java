@@ -135,11 +135,10 @@ public final class WebListener implements AutoCloseable {
             return true;
           }
         });
-    server.setErrorHandler(
-        (request, response, done) -> {
-          new Exchange(request, response, done, service).reportJettysRefusal();
-          return true;
-        });
+    server.setErrorHandler((request, response, done) -> {
+      new Exchange(request, response, done, service).reportJettysRefusal();
+      return true;
+    });
     connector.open();
     LifeCycle.start(server);
     return new WebListener(

@@ -43,10 +43,9 @@ public final class AuthoritySurvey {
     List<CompletableFuture<Authority>> all =
         AuthorityFacts.keys(ring).stream().map(survey::authority).toList();
     return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done ->
-                new AuthorityFacts(
-                    all.stream().map(CompletableFuture::join).toList(), survey.databaseFails));
+        .thenApply(done ->
+            new AuthorityFacts(
+                all.stream().map(CompletableFuture::join).toList(), survey.databaseFails));
   }
 
   private CompletableFuture<Authority> authority(Ring.KeySet key) {
@@ -63,14 +62,13 @@ public final class AuthoritySurvey {
             Stream.of(Optional.of(stored), ahead, acme)
                 .flatMap(Optional::stream)
                 .toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done ->
-                new Authority(
-                    terms,
-                    stored.join(),
-                    ahead.map(CompletableFuture::join),
-                    Optional.empty(),
-                    acme.map(CompletableFuture::join)));
+        .thenApply(done ->
+            new Authority(
+                terms,
+                stored.join(),
+                ahead.map(CompletableFuture::join),
+                Optional.empty(),
+                acme.map(CompletableFuture::join)));
   }
 
   private Stored stored(CaDatabase database, Ring.KeySet key) throws IOException {
@@ -98,14 +96,13 @@ public final class AuthoritySurvey {
     return bounded(
         service
             .askValidators(terms, Octets.EMPTY)
-            .thenApply(
-                reports -> {
-                  Map<String, String> answers = new HashMap<>();
-                  reports.forEach(
-                      one -> answers.put(one.node(), Acme.answer(one.error(), one.detail())));
-                  return Observed.of(
-                      Acme.of(terms, answers, service.acmeServers().of(terms.key().name())));
-                }));
+            .thenApply(reports -> {
+              Map<String, String> answers = new HashMap<>();
+              reports.forEach(
+                  one -> answers.put(one.node(), Acme.answer(one.error(), one.detail())));
+              return Observed.of(
+                  Acme.of(terms, answers, service.acmeServers().of(terms.key().name())));
+            }));
   }
 
   private <T> CompletableFuture<Observed<T>> bounded(CompletionStage<Observed<T>> fact) {

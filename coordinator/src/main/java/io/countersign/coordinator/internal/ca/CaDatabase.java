@@ -354,12 +354,11 @@ public final class CaDatabase {
     } else {
       next = trust.successor(chain(key).orElseThrow(), chain);
     }
-    return next.orElseThrow(
-        () ->
-            new EvidenceException(
-                "ca:unapproved",
-                "this chain needs a new approval by the approvers of key %1$s: run 'countersign ca import --key %1$s' with it"
-                    .formatted(key.name())));
+    return next.orElseThrow(() ->
+        new EvidenceException(
+            "ca:unapproved",
+            "this chain needs a new approval by the approvers of key %1$s: run 'countersign ca import --key %1$s' with it"
+                .formatted(key.name())));
   }
 
   /** Replaces a key's chain by one that is {@link #admitted}. */

@@ -99,11 +99,10 @@ public final class CaService implements akka.actor.Extension {
     boolean inMemory = storage instanceof FileCaStorage && journal.toString().isEmpty();
     this.vetoes = inMemory ? Optional.empty() : Optional.of(new StoredVetoes(storage, threads));
     this.scheduler = system.scheduler();
-    system.registerOnTermination(
-        () -> {
-          database.inventory().stop();
-          close(storage);
-        });
+    system.registerOnTermination(() -> {
+      database.inventory().stop();
+      close(storage);
+    });
   }
 
   public static CaService get(ClassicActorSystemProvider system) {
@@ -178,11 +177,10 @@ public final class CaService implements akka.actor.Extension {
   public CompletionStage<Map<String, Optional<CrlExchange.Standing>>> standings(Ring.KeySet key) {
     // Reads first, so that a failing storage is not taken for silent devices.
     return lookUp(db -> db.crl(key))
-        .thenCompose(
-            stored ->
-                devices
-                    .map(exchange -> exchange.standings(key, stored))
-                    .orElseGet(() -> CompletableFuture.completedFuture(Map.of())));
+        .thenCompose(stored ->
+            devices
+                .map(exchange -> exchange.standings(key, stored))
+                .orElseGet(() -> CompletableFuture.completedFuture(Map.of())));
   }
 
   /** Compares a key's certificates with the devices' copies, which brings lost ones back. */
@@ -254,12 +252,11 @@ public final class CaService implements akka.actor.Extension {
     return threads
         .persistently(
             db -> refusal(() -> db.reserve(holder, input)), "request " + input.id(), wanted)
-        .thenCompose(
-            refusal ->
-                devices
-                    .filter(exchange -> refusal.isEmpty() && input.isCrl())
-                    .map(exchange -> exchange.beforeSigning(input).thenApply(told -> refusal))
-                    .orElseGet(() -> CompletableFuture.completedFuture(refusal)));
+        .thenCompose(refusal ->
+            devices
+                .filter(exchange -> refusal.isEmpty() && input.isCrl())
+                .map(exchange -> exchange.beforeSigning(input).thenApply(told -> refusal))
+                .orElseGet(() -> CompletableFuture.completedFuture(refusal)));
   }
 
   public void release(Object holder) {
@@ -283,11 +280,10 @@ public final class CaService implements akka.actor.Extension {
             },
             "request " + input.id(),
             wanted)
-        .thenCompose(
-            stored ->
-                input.isCrl()
-                    ? CompletableFuture.completedFuture(stored)
-                    : deposited(input.key(), stored));
+        .thenCompose(stored ->
+            input.isCrl()
+                ? CompletableFuture.completedFuture(stored)
+                : deposited(input.key(), stored));
   }
 
   /**
@@ -298,14 +294,12 @@ public final class CaService implements akka.actor.Extension {
   public CompletionStage<Optional<EvidenceException>> importChain(
       Ring.KeySet key, KeyChain chain, ChainTrust trust, String requester) {
     return threads
-        .write(
-            db ->
-                refusal(
-                    () -> {
-                      KeyChain next = db.admitted(key, chain, trust);
-                      audit.imported(key, next, requester);
-                      db.replaceChain(key, next);
-                    }))
+        .write(db ->
+            refusal(() -> {
+              KeyChain next = db.admitted(key, chain, trust);
+              audit.imported(key, next, requester);
+              db.replaceChain(key, next);
+            }))
         .thenCompose(refusal -> deposited(key, refusal));
   }
 

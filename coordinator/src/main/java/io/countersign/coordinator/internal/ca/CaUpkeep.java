@@ -44,13 +44,12 @@ public final class CaUpkeep {
     threads
         .persistently(
             db -> new FileCaStorage(journal).moveTo(storage), "moving " + journal, () -> true)
-        .thenAccept(
-            copied -> {
-              takeOver();
-              if (copied > 0) {
-                LOG.info("moved {} entries of the CA database to PostgreSQL", copied);
-              }
-            });
+        .thenAccept(copied -> {
+          takeOver();
+          if (copied > 0) {
+            LOG.info("moved {} entries of the CA database to PostgreSQL", copied);
+          }
+        });
   }
 
   /** Notes that another coordinator has written the database so far, and this one does now. */
@@ -64,18 +63,17 @@ public final class CaUpkeep {
     List<Ring.KeySet> keys = List.copyOf(ring.keys());
     threads
         .searcher()
-        .execute(
-            () -> {
-              try {
-                for (Ring.KeySet key : keys) {
-                  for (CertificateType type : CertificateType.values()) {
-                    database.inventory().catchUp(Inventory.folderOf(key, type), type);
-                  }
-                }
-              } catch (IOException e) {
-                LOG.warn("the certificates will be indexed at the next search: {}", Causes.of(e));
+        .execute(() -> {
+          try {
+            for (Ring.KeySet key : keys) {
+              for (CertificateType type : CertificateType.values()) {
+                database.inventory().catchUp(Inventory.folderOf(key, type), type);
               }
-            });
+            }
+          } catch (IOException e) {
+            LOG.warn("the certificates will be indexed at the next search: {}", Causes.of(e));
+          }
+        });
   }
 
   /**

@@ -124,14 +124,13 @@ public final class CertificateArchive {
     Set<String> held = new HashSet<>();
     Map<String, Listing> lacking = new HashMap<>();
     listings(folder)
-        .forEach(
-            (id, listing) -> {
-              if (has(folder, id)) {
-                held.add(path(folder, id));
-              } else {
-                lacking.put(id, listing);
-              }
-            });
+        .forEach((id, listing) -> {
+          if (has(folder, id)) {
+            held.add(path(folder, id));
+          } else {
+            lacking.put(id, listing);
+          }
+        });
     SortedMap<String, Long> hashes = new TreeMap<>();
     if (!lacking.isEmpty()) {
       storage.forEachName(folder, name -> hashes.put(name, hash(name)));
@@ -189,12 +188,11 @@ public final class CertificateArchive {
   /** Returns the path of a listed, readable file with this entry. */
   Optional<String> pathWith(String folder, String name, Octets stored) throws IOException {
     return filesWith(folder, name).stream()
-        .filter(
-            id ->
-                readable(folder, id)
-                    .flatMap(file -> file.item(name))
-                    .filter(item -> item.stored().equals(stored))
-                    .isPresent())
+        .filter(id ->
+            readable(folder, id)
+                .flatMap(file -> file.item(name))
+                .filter(item -> item.stored().equals(stored))
+                .isPresent())
         .findFirst()
         .map(id -> path(folder, id));
   }

@@ -133,17 +133,12 @@ final class CompromisedKeys {
   private static Map<BigInteger, Integer> compromises(CaEntry crl) {
     Map<BigInteger, Integer> reasons = new HashMap<>();
     TbsCrl.ofSigned(crl.der())
-        .forEachEntry(
-            entry ->
-                CrlSuccession.reason(entry)
-                    .filter(
-                        code ->
-                            code.hasValue(CRLReason.keyCompromise)
-                                || code.hasValue(CRLReason.cACompromise))
-                    .ifPresent(
-                        code ->
-                            reasons.put(
-                                entry.getUserCertificate().getValue(), code.intValueExact())));
+        .forEachEntry(entry ->
+            CrlSuccession.reason(entry)
+                .filter(code ->
+                    code.hasValue(CRLReason.keyCompromise) || code.hasValue(CRLReason.cACompromise))
+                .ifPresent(code ->
+                    reasons.put(entry.getUserCertificate().getValue(), code.intValueExact())));
     return reasons;
   }
 

@@ -112,12 +112,11 @@ final class CopyExchange {
       boolean answers = one.state() == State.IN_STEP;
       CompletionStage<?> run =
           one.run()
-              .thenAccept(
-                  kept -> {
-                    if (kept && lacking.decrementAndGet() == 0) {
-                      done.complete(true);
-                    }
-                  });
+              .thenAccept(kept -> {
+                if (kept && lacking.decrementAndGet() == 0) {
+                  done.complete(true);
+                }
+              });
       if (answers) {
         running.add(run);
       }
@@ -184,11 +183,10 @@ final class CopyExchange {
 
   private CompletionStage<Boolean> compare(Ring.KeySet key, DeviceCopies one) {
     return one.run()
-        .thenCompose(
-            done ->
-                one.chains().isEmpty()
-                    ? completedFuture(false)
-                    : parties.write(database -> restoreChain(database, key)));
+        .thenCompose(done ->
+            one.chains().isEmpty()
+                ? completedFuture(false)
+                : parties.write(database -> restoreChain(database, key)));
   }
 
   private boolean restoreChain(CaDatabase database, Ring.KeySet key) throws IOException {
@@ -242,12 +240,10 @@ final class CopyExchange {
           of(key).forEach(DeviceCopies::scanAgain);
         };
     return ring.inForce(Role.DEVICE).stream()
-        .map(
-            device ->
-                copies.computeIfAbsent(
-                    new Place(device.name(), key.name(), key.serial()),
-                    place ->
-                        new DeviceCopies(parties, listings, place.device(), key, afterRestoring)))
+        .map(device ->
+            copies.computeIfAbsent(
+                new Place(device.name(), key.name(), key.serial()),
+                place -> new DeviceCopies(parties, listings, place.device(), key, afterRestoring)))
         .toList();
   }
 

@@ -86,16 +86,15 @@ final class CopyScan {
   CompletionStage<Result> run() {
     return from(0, /* all= */ false)
         .thenCompose(size -> ambiguous ? from(0, /* all= */ true) : completedFuture(size))
-        .thenApply(
-            size ->
-                new Result(
-                    size,
-                    IntStream.range(0, stored.size())
-                        .filter(at -> !copied.get(at))
-                        .mapToObj(stored::get)
-                        .toList(),
-                    List.copyOf(chains.values()),
-                    Set.copyOf(damaged)));
+        .thenApply(size ->
+            new Result(
+                size,
+                IntStream.range(0, stored.size())
+                    .filter(at -> !copied.get(at))
+                    .mapToObj(stored::get)
+                    .toList(),
+                List.copyOf(chains.values()),
+                Set.copyOf(damaged)));
   }
 
   private CompletionStage<Long> from(long position, boolean all) {
@@ -103,17 +102,15 @@ final class CopyScan {
       throw new NotKept();
     }
     return page(position, /* namesOnly= */ true)
-        .thenCompose(
-            page ->
-                parties
-                    .search(database -> wanted(database, page, all))
-                    .thenCompose(
-                        names -> names.isEmpty() ? completedFuture(true) : fetch(position, names))
-                    .thenCompose(
-                        done ->
-                            page.next() >= page.size()
-                                ? completedFuture(page.size())
-                                : from(page.next(), all)));
+        .thenCompose(page ->
+            parties
+                .search(database -> wanted(database, page, all))
+                .thenCompose(
+                    names -> names.isEmpty() ? completedFuture(true) : fetch(position, names))
+                .thenCompose(done ->
+                    page.next() >= page.size()
+                        ? completedFuture(page.size())
+                        : from(page.next(), all)));
   }
 
   private CompletionStage<CopiesKept> page(long position, boolean namesOnly) {
@@ -146,19 +143,17 @@ final class CopyScan {
    */
   private CompletionStage<Boolean> fetch(long position, Set<String> names) {
     return page(position, /* namesOnly= */ false)
-        .thenCompose(
-            page -> {
-              CompletionStage<Boolean> last = completedFuture(true);
-              for (String text : lines(page)) {
-                Optional<CopyLine> line =
-                    CopyLine.parse(text).filter(one -> names.contains(one.name()));
-                if (line.isPresent()) {
-                  last = last.thenCompose(before -> take(line.get()));
-                }
-              }
-              return last.thenCompose(
-                  done -> parties.search(database -> noteDamaged(database, names)));
-            });
+        .thenCompose(page -> {
+          CompletionStage<Boolean> last = completedFuture(true);
+          for (String text : lines(page)) {
+            Optional<CopyLine> line =
+                CopyLine.parse(text).filter(one -> names.contains(one.name()));
+            if (line.isPresent()) {
+              last = last.thenCompose(before -> take(line.get()));
+            }
+          }
+          return last.thenCompose(done -> parties.search(database -> noteDamaged(database, names)));
+        });
   }
 
   private CompletionStage<Boolean> take(CopyLine line) {
@@ -166,16 +161,14 @@ final class CopyScan {
       return parties.search(database -> noteChain(line));
     }
     return parties
-        .search(
-            database ->
-                database.copied().certificate(key, line.name()).equals(Optional.of(line))
-                    ? Optional.<ReturnedCertificate>empty()
-                    : ReturnedCertificate.verified(key, CopyLine.typeOf(line.name()), line.value()))
-        .thenCompose(
-            returned ->
-                returned.isEmpty()
-                    ? completedFuture(false)
-                    : parties.write(database -> restore(database, returned.get())));
+        .search(database ->
+            database.copied().certificate(key, line.name()).equals(Optional.of(line))
+                ? Optional.<ReturnedCertificate>empty()
+                : ReturnedCertificate.verified(key, CopyLine.typeOf(line.name()), line.value()))
+        .thenCompose(returned ->
+            returned.isEmpty()
+                ? completedFuture(false)
+                : parties.write(database -> restore(database, returned.get())));
   }
 
   private boolean restore(CaDatabase database, ReturnedCertificate returned) throws IOException {

@@ -71,11 +71,10 @@ final class CrlComparison {
     return parties
         .call(id -> new AskCrl(id, key.name(), 0, 0))
         .thenCompose(known -> lacksStored(known) ? show(0) : completedFuture(known))
-        .thenCompose(
-            known ->
-                list(known, 0)
-                    .thenCompose(done -> prove(mayHaveExpired(known, dropping), 0))
-                    .thenApply(done -> standing(known)));
+        .thenCompose(known ->
+            list(known, 0)
+                .thenCompose(done -> prove(mayHaveExpired(known, dropping), 0))
+                .thenApply(done -> standing(known)));
   }
 
   private boolean isStored(CrlKnown known) {
@@ -100,14 +99,13 @@ final class CrlComparison {
     der.asBuffer().get(from, piece);
     return parties
         .call(id -> new ShowCrl(id, key.name(), index, count, Octets.of(piece)))
-        .thenCompose(
-            known -> {
-              if (index + 1 < count) {
-                return show(index + 1);
-              }
-              require(numberOf(known).compareTo(number) >= 0, "it did not take the CRL");
-              return completedFuture(known);
-            });
+        .thenCompose(known -> {
+          if (index + 1 < count) {
+            return show(index + 1);
+          }
+          require(numberOf(known).compareTo(number) >= 0, "it did not take the CRL");
+          return completedFuture(known);
+        });
   }
 
   /** Collects the device's revocations that the stored CRL lacks. */
@@ -118,20 +116,18 @@ final class CrlComparison {
     require(known.count() <= ENTRIES_MAX && missing.size() <= MISSING_MAX, "too many revocations");
     return parties
         .call(id -> new AskCrl(id, key.name(), from, CrlKnown.MAX_ENTRIES))
-        .thenCompose(
-            page -> {
-              require(
-                  page.digest().equals(known.digest())
-                      && page.count() == known.count()
-                      && page.entries().size()
-                          == Math.min(CrlKnown.MAX_ENTRIES, known.count() - from),
-                  "its list changed meanwhile");
-              page.entries().stream()
-                  .map(RevokedEntry::parse)
-                  .filter(revoked::lacks)
-                  .forEach(missing::add);
-              return list(known, from + page.entries().size());
-            });
+        .thenCompose(page -> {
+          require(
+              page.digest().equals(known.digest())
+                  && page.count() == known.count()
+                  && page.entries().size() == Math.min(CrlKnown.MAX_ENTRIES, known.count() - from),
+              "its list changed meanwhile");
+          page.entries().stream()
+              .map(RevokedEntry::parse)
+              .filter(revoked::lacks)
+              .forEach(missing::add);
+          return list(known, from + page.entries().size());
+        });
   }
 
   /** A device that is ahead has entries that the database never saw, not ones that it dropped. */
@@ -149,13 +145,12 @@ final class CrlComparison {
     }
     return parties
         .lookUp(database -> proofs(database, serials, from))
-        .thenCompose(
-            proofs ->
-                proofs.certificates().isEmpty()
-                    ? prove(serials, proofs.next())
-                    : parties
-                        .call(id -> new ShowExpired(id, key.name(), proofs.certificates()))
-                        .thenCompose(known -> prove(serials, proofs.next())));
+        .thenCompose(proofs ->
+            proofs.certificates().isEmpty()
+                ? prove(serials, proofs.next())
+                : parties
+                    .call(id -> new ShowExpired(id, key.name(), proofs.certificates()))
+                    .thenCompose(known -> prove(serials, proofs.next())));
   }
 
   /** Looks up as many expired certificates as one message holds. */

@@ -54,22 +54,19 @@ public record CrlContext(Optional<Octets> previous, List<Octets> certificates) {
   /** Compares the low 64 bits, to save memory. A collision only leaves an entry without a name. */
   private static Deque<BigInteger> added(TbsCrl crl, Optional<TbsCrl> previous) {
     LongStream.Builder serials = LongStream.builder();
-    previous.ifPresent(
-        one ->
-            one.forEachEntry(
-                entry -> serials.add(entry.getUserCertificate().getValue().longValue())));
+    previous.ifPresent(one ->
+        one.forEachEntry(entry -> serials.add(entry.getUserCertificate().getValue().longValue())));
     long[] earlier = serials.build().sorted().toArray();
     Deque<BigInteger> added = new ArrayDeque<>();
-    crl.forEachEntry(
-        entry -> {
-          BigInteger serial = entry.getUserCertificate().getValue();
-          if (Arrays.binarySearch(earlier, serial.longValue()) < 0) {
-            added.addFirst(serial);
-          }
-          if (added.size() > MOST_CERTIFICATES) {
-            added.removeLast();
-          }
-        });
+    crl.forEachEntry(entry -> {
+      BigInteger serial = entry.getUserCertificate().getValue();
+      if (Arrays.binarySearch(earlier, serial.longValue()) < 0) {
+        added.addFirst(serial);
+      }
+      if (added.size() > MOST_CERTIFICATES) {
+        added.removeLast();
+      }
+    });
     return added;
   }
 }

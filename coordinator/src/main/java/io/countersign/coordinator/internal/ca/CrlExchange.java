@@ -117,12 +117,11 @@ public final class CrlExchange {
     /** Without a stored CRL there is nothing to tell a device. */
     private void teach(Ring.KeySet key) {
       lookUp(database -> database.crl(key).isPresent())
-          .thenAccept(
-              exists -> {
-                if (exists) {
-                  CompletionStage<Optional<Standing>> unused = compare(key, List.of());
-                }
-              });
+          .thenAccept(exists -> {
+            if (exists) {
+              CompletionStage<Optional<Standing>> unused = compare(key, List.of());
+            }
+          });
     }
 
     /** Returns a stage that never fails, and is empty if the comparison did. */
@@ -136,12 +135,11 @@ public final class CrlExchange {
           last.thenCompose(before -> lookUp(database -> start(database, key)))
               .thenCompose(comparison -> comparison.run(dropping))
               .thenApply(Optional::of)
-              .exceptionally(
-                  failure -> {
-                    LOG.debug("{} was not compared with key {}", name, key.name(), failure);
-                    dueIn(RETRY);
-                    return Optional.empty();
-                  });
+              .exceptionally(failure -> {
+                LOG.debug("{} was not compared with key {}", name, key.name(), failure);
+                dueIn(RETRY);
+                return Optional.empty();
+              });
       queued.put(key.name(), result);
       last = result;
       return result;
@@ -212,18 +210,16 @@ public final class CrlExchange {
   private CompletionStage<Map<String, Optional<Standing>>> settled(
       Ring.KeySet key, Optional<CaDatabase.Crl> stored, Instant until) {
     return compareAll(key, List.of())
-        .thenCompose(
-            all ->
-                all.values().stream().flatMap(Optional::stream).noneMatch(Standing::isBeyond)
-                        || clock.instant().isAfter(until)
-                    ? completedFuture(all)
-                    : service
-                        .isSuperseding(key, stored)
-                        .thenCompose(
-                            again ->
-                                again
-                                    ? pause().thenCompose(over -> settled(key, stored, until))
-                                    : completedFuture(all)));
+        .thenCompose(all ->
+            all.values().stream().flatMap(Optional::stream).noneMatch(Standing::isBeyond)
+                    || clock.instant().isAfter(until)
+                ? completedFuture(all)
+                : service
+                    .isSuperseding(key, stored)
+                    .thenCompose(again ->
+                        again
+                            ? pause().thenCompose(over -> settled(key, stored, until))
+                            : completedFuture(all)));
   }
 
   private CompletionStage<Boolean> pause() {
@@ -236,11 +232,10 @@ public final class CrlExchange {
   CompletionStage<Boolean> beforeSigning(SigningInput input) {
     return service
         .lookUp(database -> dropped(database, input))
-        .thenCompose(
-            dropping ->
-                dropping.isEmpty()
-                    ? completedFuture(true)
-                    : compareAll(input.key(), dropping).thenApply(all -> true))
+        .thenCompose(dropping ->
+            dropping.isEmpty()
+                ? completedFuture(true)
+                : compareAll(input.key(), dropping).thenApply(all -> true))
         .exceptionally(unreadable -> false);
   }
 

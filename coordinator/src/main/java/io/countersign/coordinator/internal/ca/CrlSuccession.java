@@ -77,20 +77,18 @@ final class CrlSuccession {
   /** Returns the serial numbers that are revoked for good. */
   private static List<BigInteger> revoked(TbsCrl crl) {
     List<BigInteger> serials = new ArrayList<>();
-    crl.forEachEntry(
-        entry -> {
-          if (!isProvisional(entry)) {
-            serials.add(entry.getUserCertificate().getValue());
-          }
-        });
+    crl.forEachEntry(entry -> {
+      if (!isProvisional(entry)) {
+        serials.add(entry.getUserCertificate().getValue());
+      }
+    });
     return serials;
   }
 
   private static boolean isProvisional(TBSCertList.CRLEntry entry) {
     return reason(entry)
-        .filter(
-            code ->
-                code.hasValue(CRLReason.certificateHold) || code.hasValue(CRLReason.removeFromCRL))
+        .filter(code ->
+            code.hasValue(CRLReason.certificateHold) || code.hasValue(CRLReason.removeFromCRL))
         .isPresent();
   }
 

@@ -120,19 +120,14 @@ final class DeviceCopies {
       queued = true;
       last =
           last.thenCompose(before -> parties.lookUp(this::start))
-              .thenCompose(
-                  now ->
-                      (stale || !isComparedWith(now) ? completedFuture(false) : send())
-                          .thenCompose(
-                              same ->
-                                  same
-                                      ? completedFuture(true)
-                                      : scan(now).thenCompose(done -> send())))
-              .handle(
-                  (same, failure) -> {
-                    state = failure != null ? failed(failure) : same ? State.IN_STEP : State.SILENT;
-                    return state == State.IN_STEP;
-                  });
+              .thenCompose(now ->
+                  (stale || !isComparedWith(now) ? completedFuture(false) : send())
+                      .thenCompose(same ->
+                          same ? completedFuture(true) : scan(now).thenCompose(done -> send())))
+              .handle((same, failure) -> {
+                state = failure != null ? failed(failure) : same ? State.IN_STEP : State.SILENT;
+                return state == State.IN_STEP;
+              });
     }
     return last;
   }
@@ -167,35 +162,30 @@ final class DeviceCopies {
         .thenCompose(answers -> listings.names(key, generation))
         .thenCompose(
             names -> new CopyScan(parties, device, key, names, restored::incrementAndGet).run())
-        .thenCompose(
-            found ->
-                parties.search(
-                    database -> {
-                      if (isRestoring()) {
-                        database.reviewCompromises(key);
-                        LOG.warn(
-                            "the CA database lacked certificates of key {}: {} came back from {}",
-                            key.name(),
-                            restored.getAndSet(0),
-                            device);
-                        afterRestoring.run();
-                      }
-                      unsent.addAll(found.lacking());
-                      unsent.addAll(damaged); // Another device may have returned them.
-                      if (!damaged.containsAll(found.damaged())) {
-                        LOG.warn(
-                            "{} has damaged copies of key {}: {}",
-                            device,
-                            key.name(),
-                            found.damaged());
-                      }
-                      damaged = found.damaged();
-                      chains.addAll(found.chains());
-                      chains.retainAll(found.chains());
-                      size = found.size();
-                      compared = generation;
-                      return true;
-                    }));
+        .thenCompose(found ->
+            parties.search(database -> {
+              if (isRestoring()) {
+                database.reviewCompromises(key);
+                LOG.warn(
+                    "the CA database lacked certificates of key {}: {} came back from {}",
+                    key.name(),
+                    restored.getAndSet(0),
+                    device);
+                afterRestoring.run();
+              }
+              unsent.addAll(found.lacking());
+              unsent.addAll(damaged); // Another device may have returned them.
+              if (!damaged.containsAll(found.damaged())) {
+                LOG.warn(
+                    "{} has damaged copies of key {}: {}", device, key.name(), found.damaged());
+              }
+              damaged = found.damaged();
+              chains.addAll(found.chains());
+              chains.retainAll(found.chains());
+              size = found.size();
+              compared = generation;
+              return true;
+            }));
   }
 
   /**
@@ -205,23 +195,20 @@ final class DeviceCopies {
   private CompletionStage<Boolean> send() {
     return parties
         .lookUp(this::batch)
-        .thenCompose(
-            batch ->
-                append(batch.lines())
-                    .thenCompose(
-                        now -> {
-                          if (now != size + batch.lines().length()) {
-                            stale = true;
-                            return completedFuture(false);
-                          }
-                          size = now;
-                          batch.names().forEach(unsent::remove);
-                          batch.chain().ifPresent(chains::add);
-                          boolean full =
-                              batch.names().size() == BATCH_LINES
-                                  || batch.lines().length() >= BATCH_BYTES;
-                          return full ? send() : completedFuture(true);
-                        }));
+        .thenCompose(batch ->
+            append(batch.lines())
+                .thenCompose(now -> {
+                  if (now != size + batch.lines().length()) {
+                    stale = true;
+                    return completedFuture(false);
+                  }
+                  size = now;
+                  batch.names().forEach(unsent::remove);
+                  batch.chain().ifPresent(chains::add);
+                  boolean full =
+                      batch.names().size() == BATCH_LINES || batch.lines().length() >= BATCH_BYTES;
+                  return full ? send() : completedFuture(true);
+                }));
   }
 
   /**

@@ -79,15 +79,10 @@ public record OpenPgpStore(CaStorage storage, Ring ring, Log log) {
     List<OpenPgpKeys.Key> all = new ArrayList<>();
     for (Ring.KeySet key : living()) {
       get(key)
-          .ifPresent(
-              one ->
-                  all.add(
-                      new OpenPgpKeys.Key(
-                          key.name(),
-                          one.fingerprint(),
-                          one.primary(),
-                          one.expires(),
-                          one.revoked())));
+          .ifPresent(one ->
+              all.add(
+                  new OpenPgpKeys.Key(
+                      key.name(), one.fingerprint(), one.primary(), one.expires(), one.revoked())));
     }
     return new OpenPgpKeys(all);
   }

@@ -57,14 +57,12 @@ record ReturnedCertificate(CertificateType type, Octets encoded, Octets content)
     FinishedSshCertificate parts = FinishedSshCertificate.read(encoded);
     return parts.fields().authority().equals(Octets.of(SshEncoding.key(key.verificationKey())))
         && SigningInput.SSH_ALGORITHMS.entrySet().stream()
-            .filter(
-                named ->
-                    SigningInput.joinedSsh(parts.content(), named.getValue(), parts.signature())
-                        .equals(encoded))
-            .anyMatch(
-                named ->
-                    MessageVerifier.verify(
-                        key.verificationKey(), named.getKey(), parts.content(), parts.signature()));
+            .filter(named ->
+                SigningInput.joinedSsh(parts.content(), named.getValue(), parts.signature())
+                    .equals(encoded))
+            .anyMatch(named ->
+                MessageVerifier.verify(
+                    key.verificationKey(), named.getKey(), parts.content(), parts.signature()));
   }
 
   boolean isIn(CaEntry entry) {

@@ -31,15 +31,14 @@ final class SharedListings {
     }
     return parties
         .search(database -> database.copied().names(key))
-        .whenComplete(
-            (names, failure) -> {
-              running.remove(source, own);
-              if (failure == null) {
-                own.complete(names);
-              } else {
-                own.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((names, failure) -> {
+          running.remove(source, own);
+          if (failure == null) {
+            own.complete(names);
+          } else {
+            own.completeExceptionally(failure);
+          }
+        });
   }
 
   /**

@@ -34,29 +34,24 @@ record StoredVetoes(CaStorage storage, CaThreads threads) implements VetoStore {
         String.join(
             "\n", veto.signedRequest(), veto.dissent(), String.join("\n", forward.devices()));
     return threads
-        .write(
-            db -> {
-              storage.write(FOLDER, veto.request().hex(), lines.getBytes(StandardCharsets.UTF_8));
-              return true;
-            })
-        .exceptionally(
-            failure -> {
-              LOG.error(
-                  "the veto of request {} cannot be stored: {}",
-                  veto.request(),
-                  Causes.of(failure));
-              return false;
-            })
+        .write(db -> {
+          storage.write(FOLDER, veto.request().hex(), lines.getBytes(StandardCharsets.UTF_8));
+          return true;
+        })
+        .exceptionally(failure -> {
+          LOG.error(
+              "the veto of request {} cannot be stored: {}", veto.request(), Causes.of(failure));
+          return false;
+        })
         .toCompletableFuture();
   }
 
   @Override
   public void remove(Octets request) {
-    threads.write(
-        db -> {
-          storage.delete(FOLDER, request.hex());
-          return true;
-        });
+    threads.write(db -> {
+      storage.delete(FOLDER, request.hex());
+      return true;
+    });
   }
 
   @Override

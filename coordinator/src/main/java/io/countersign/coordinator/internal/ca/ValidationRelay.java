@@ -79,13 +79,12 @@ public final class ValidationRelay {
     long id = ids.incrementAndGet();
     Round round = new Round(terms, nodes, new ConcurrentSkipListMap<>(), new CompletableFuture<>());
     open.put(id, round);
-    nodes.forEach(
-        node ->
-            channel.accept(
-                new SecureChannel.SendRecord(
-                    new SecureChannel.Send(
-                        node, new AgentProtocol.AskValidator(id, terms.key().name(), question)),
-                    Versions.PROOFS)));
+    nodes.forEach(node ->
+        channel.accept(
+            new SecureChannel.SendRecord(
+                new SecureChannel.Send(
+                    node, new AgentProtocol.AskValidator(id, terms.key().name(), question)),
+                Versions.PROOFS)));
     after.accept(TIMEOUT, round::end);
     return round.result().whenComplete((reports, failure) -> open.remove(id));
   }

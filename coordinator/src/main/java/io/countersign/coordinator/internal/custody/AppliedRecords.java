@@ -91,13 +91,12 @@ final class AppliedRecords {
 
   RecordProgress view(Ring ring) {
     Map<String, List<String>> promised = new TreeMap<>();
-    promises.forEach(
-        (device, bound) -> {
-          if (bound.length() > 0 && ring.swa().indexOf(device).isPresent()) {
-            String document = new String(bound.toByteArray(), StandardCharsets.US_ASCII);
-            promised.computeIfAbsent(document, unused -> new ArrayList<>()).add(device);
-          }
-        });
+    promises.forEach((device, bound) -> {
+      if (bound.length() > 0 && ring.swa().indexOf(device).isPresent()) {
+        String document = new String(bound.toByteArray(), StandardCharsets.US_ASCII);
+        promised.computeIfAbsent(document, unused -> new ArrayList<>()).add(device);
+      }
+    });
     return new RecordProgress(
         ring.sequence(),
         List.copyOf(statements.values()),

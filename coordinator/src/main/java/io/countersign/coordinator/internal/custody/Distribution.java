@@ -191,14 +191,13 @@ final class Distribution {
   private void compute(Turn turn, Supplier<Finding> job, Function<CheckFailed, Finding> failed) {
     Octets id = id();
     turn.effect(
-        new CustodyEffect.Compute(
-            () -> {
-              try {
-                return new CustodyInput.Checked(id, job.get());
-              } catch (CheckFailed e) {
-                return new CustodyInput.Checked(id, failed.apply(e));
-              }
-            }));
+        new CustodyEffect.Compute(() -> {
+          try {
+            return new CustodyInput.Checked(id, job.get());
+          } catch (CheckFailed e) {
+            return new CustodyInput.Checked(id, failed.apply(e));
+          }
+        }));
   }
 
   /** Gives up on a device, unless it has done its part. */
@@ -245,17 +244,15 @@ final class Distribution {
   private void verifyAcknowledgements(Turn turn, PublicRecord sharing) {
     ReshareOrder order = devices.order();
     try {
-      unverified.forEach(
-          (device, signature) -> {
-            if (order.isAcknowledged(turn.ring(), order.keyRecord(sharing), device, signature)
-                && ContinuityKeys.listIn(turn.ring(), order, signature)
-                    .equals(run.continuityKeys())) {
-              acknowledgements.put(device, signature);
-              progress = turn.now();
-            } else {
-              lose(device, "acknowledged another sharing");
-            }
-          });
+      unverified.forEach((device, signature) -> {
+        if (order.isAcknowledged(turn.ring(), order.keyRecord(sharing), device, signature)
+            && ContinuityKeys.listIn(turn.ring(), order, signature).equals(run.continuityKeys())) {
+          acknowledgements.put(device, signature);
+          progress = turn.now();
+        } else {
+          lose(device, "acknowledged another sharing");
+        }
+      });
     } catch (EvidenceException e) {
       failure = String.valueOf(e.getMessage());
     }
@@ -349,11 +346,10 @@ final class Distribution {
 
   List<CustodyView.Wait> waits() {
     return due().stream()
-        .map(
-            device ->
-                refusals.containsKey(device)
-                    ? new CustodyView.Wait(device, "refused", refusals.get(device))
-                    : OrderViews.working(device))
+        .map(device ->
+            refusals.containsKey(device)
+                ? new CustodyView.Wait(device, "refused", refusals.get(device))
+                : OrderViews.working(device))
         .toList();
   }
 }

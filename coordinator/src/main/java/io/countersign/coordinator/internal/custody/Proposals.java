@@ -42,9 +42,8 @@ final class Proposals {
     return open.values().stream()
         .findFirst()
         .filter(view -> turn.wallClock().isBefore(until))
-        .map(
-            view ->
-                "a request for another record is open, %s of %s; it goes first until %s at the latest"
-                    .formatted(view.id(), view.requester(), until));
+        .map(view ->
+            "a request for another record is open, %s of %s; it goes first until %s at the latest"
+                .formatted(view.id(), view.requester(), until));
   }
 }

@@ -116,11 +116,10 @@ final class Receipts {
   /** Returns the leaving devices to revoke now. */
   List<String> departures(Turn turn) {
     return keyless.entrySet().stream()
-        .filter(
-            e ->
-                held.keySet().stream().noneMatch(key -> owes(key, e.getKey()))
-                    || turn.hasPassed(
-                        turn.isUp(e.getKey()) ? TIMEOUT : TIMEOUT_WHILE_DOWN, e.getValue()))
+        .filter(e ->
+            held.keySet().stream().noneMatch(key -> owes(key, e.getKey()))
+                || turn.hasPassed(
+                    turn.isUp(e.getKey()) ? TIMEOUT : TIMEOUT_WHILE_DOWN, e.getValue()))
         .map(Map.Entry::getKey)
         .toList();
   }

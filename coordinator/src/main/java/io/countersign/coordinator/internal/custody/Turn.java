@@ -80,14 +80,12 @@ final class Turn {
     context
         .health()
         .devices()
-        .forEach(
-            (name, device) -> {
-              if (device.reachable()
-                  && device.state().alarms().stream()
-                      .anyMatch(alarm -> alarm.event().equals(label))) {
-                restored.put(name, device.upSince());
-              }
-            });
+        .forEach((name, device) -> {
+          if (device.reachable()
+              && device.state().alarms().stream().anyMatch(alarm -> alarm.event().equals(label))) {
+            restored.put(name, device.upSince());
+          }
+        });
     return restored;
   }
 

@@ -45,12 +45,11 @@ public record Authority(List<String> roles, List<DelegationCertificate> certific
             .filter(entry -> entry.terms().principal().equals(principal))
             .filter(entry -> entry.terms().names().contains(person))
             .reduce((earlier, latest) -> latest)
-            .map(
-                entry ->
-                    entry
-                        .objection(ring, now)
-                        .map(EvidenceException::getMessage)
-                        .orElse("the delegation names an earlier card"))
+            .map(entry ->
+                entry
+                    .objection(ring, now)
+                    .map(EvidenceException::getMessage)
+                    .orElse("the delegation names an earlier card"))
             .orElse("there is no such delegation, and they hold no such role");
     throw new EvidenceException(
         "delegation:none", person + " may not act for " + principal + ": " + reason);

@@ -115,11 +115,10 @@ public record DelegationBook(List<Entry> entries, Set<String> usedUp) {
     Entry entry =
         find(revocation.certificate())
             .filter(one -> revocation.revokes(one.terms()))
-            .orElseThrow(
-                () ->
-                    new EvidenceException(
-                        "delegation:unknown",
-                        caller + " has no such delegation: see 'countersign card delegations'"));
+            .orElseThrow(() ->
+                new EvidenceException(
+                    "delegation:unknown",
+                    caller + " has no such delegation: see 'countersign card delegations'"));
     return entry.revocation().isEmpty()
         ? Optional.of(new DelegationEvent.Revoked(signed, now.getEpochSecond()))
         : Optional.empty();

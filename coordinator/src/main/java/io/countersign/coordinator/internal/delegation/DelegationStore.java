@@ -69,11 +69,10 @@ public final class DelegationStore
   }
 
   public static Behavior<Message> create(Parts parts) {
-    return Behaviors.setup(
-        context -> {
-          var store = new DelegationStore(parts, context);
-          return store.backlog.around(store);
-        });
+    return Behaviors.setup(context -> {
+      var store = new DelegationStore(parts, context);
+      return store.backlog.around(store);
+    });
   }
 
   private static Optional<Backlog.Quota> quota(Message message) {
@@ -149,11 +148,10 @@ public final class DelegationStore
     }
     return Effect()
         .persist(logged.event())
-        .thenRun(
-            (DelegationBook after) -> {
-              publish(after);
-              client.tell(new CoordinatorCommand.Delegated(after));
-            });
+        .thenRun((DelegationBook after) -> {
+          publish(after);
+          client.tell(new CoordinatorCommand.Delegated(after));
+        });
   }
 
   private void publish(DelegationBook book) {

@@ -41,9 +41,8 @@ public final class DelegationUses
           .acting()
           .flatMap(Acting::certificate)
           .filter(terms -> terms.count() > 0)
-          .map(
-              terms ->
-                  new Used(terms.id(), terms.count(), terms.until(), signed.approval().request()));
+          .map(terms ->
+              new Used(terms.id(), terms.count(), terms.until(), signed.approval().request()));
     }
   }
 
@@ -59,11 +58,10 @@ public final class DelegationUses
   }
 
   public static Behavior<Used> create(DelegationStore.Parts parts) {
-    return Behaviors.setup(
-        context -> {
-          var uses = new DelegationUses(parts);
-          return uses.backlog.around(uses);
-        });
+    return Behaviors.setup(context -> {
+      var uses = new DelegationUses(parts);
+      return uses.backlog.around(uses);
+    });
   }
 
   @Override

@@ -94,11 +94,10 @@ final class CaGate {
     }
     Object own = Objects.requireNonNull(reservation, "a signature follows a reservation");
     CaService service = service();
-    return logged.thenCompose(
-        records ->
-            service
-                .record(input.get(), signature.get(), () -> own.equals(reservation))
-                .thenApply(stored -> records));
+    return logged.thenCompose(records ->
+        service
+            .record(input.get(), signature.get(), () -> own.equals(reservation))
+            .thenApply(stored -> records));
   }
 
   void release() {

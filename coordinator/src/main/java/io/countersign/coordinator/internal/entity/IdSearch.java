@@ -29,9 +29,8 @@ public final class IdSearch {
         .offer(search.caller(), () -> find(search, directory))
         .ifPresentOrElse(
             found ->
-                found.whenComplete(
-                    (reply, failure) ->
-                        search.replyTo().tell(failure == null ? reply : failed(failure))),
+                found.whenComplete((reply, failure) ->
+                    search.replyTo().tell(failure == null ? reply : failed(failure))),
             () -> search.replyTo().tell(busy("too many searches by id prefix are running")));
   }
 

@@ -132,19 +132,18 @@ public final class MandateRouter<M> {
     }
     return index
         .openView(mandate.resolved().id())
-        .map(
-            view ->
-                new GrantView(
-                    view.id(),
-                    grant.key(),
-                    grant.purposes(),
-                    grant.notBefore(),
-                    grant.notAfter(),
-                    grant.count(),
-                    mandate.mandate().used(),
-                    mandate.mandate().slotOf(document).isPresent(),
-                    view.state(),
-                    view.missing()));
+        .map(view ->
+            new GrantView(
+                view.id(),
+                grant.key(),
+                grant.purposes(),
+                grant.notBefore(),
+                grant.notAfter(),
+                grant.count(),
+                mandate.mandate().used(),
+                mandate.mandate().slotOf(document).isPresent(),
+                view.state(),
+                view.missing()));
   }
 
   /** An open request has a running actor, or is about to be recovered. */

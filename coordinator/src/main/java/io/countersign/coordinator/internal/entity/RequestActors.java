@@ -244,16 +244,15 @@ public final class RequestActors<M> {
   ActorRef<RequestCommand> child(Octets id) {
     return index
         .running(id)
-        .orElseGet(
-            () -> {
-              ActorRef<RequestCommand> child =
-                  context.spawn(
-                      RequestEntity.create(id, parts),
-                      id.hex() + "-" + ++spawned,
-                      DispatcherSelector.fromConfig(DISPATCHER));
-              context.watchWith(child, wrap.apply(new Stopped(id, child)));
-              index.started(id, child);
-              return child;
-            });
+        .orElseGet(() -> {
+          ActorRef<RequestCommand> child =
+              context.spawn(
+                  RequestEntity.create(id, parts),
+                  id.hex() + "-" + ++spawned,
+                  DispatcherSelector.fromConfig(DISPATCHER));
+          context.watchWith(child, wrap.apply(new Stopped(id, child)));
+          index.started(id, child);
+          return child;
+        });
   }
 }

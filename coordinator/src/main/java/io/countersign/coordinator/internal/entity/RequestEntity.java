@@ -97,14 +97,12 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   }
 
   static Behavior<RequestCommand> create(Octets id, RequestServices parts) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> {
-                  var entity = new RequestEntity(id, parts, context, timers);
-                  return entity.backlog.around(
-                      Behaviors.withMdc(RequestCommand.class, Map.of("request", id.hex()), entity));
-                }));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> {
+          var entity = new RequestEntity(id, parts, context, timers);
+          return entity.backlog.around(
+              Behaviors.withMdc(RequestCommand.class, Map.of("request", id.hex()), entity));
+        }));
   }
 
   @Override
@@ -439,15 +437,14 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
       RequestCore.Step step, List<RequestEvent> events, Consumer<RequestState> then) {
     return Effect()
         .persist(events)
-        .thenRun(
-            (RequestState after) -> {
-              count(events, after);
-              steps.stored(step);
-              shown.keepProhibition(after);
-              effects.run(authority.pass(after, step.effects()));
-              answers.after(after, step);
-              then.accept(after);
-            });
+        .thenRun((RequestState after) -> {
+          count(events, after);
+          steps.stored(step);
+          shown.keepProhibition(after);
+          effects.run(authority.pass(after, step.effects()));
+          answers.after(after, step);
+          then.accept(after);
+        });
   }
 
   private void count(List<RequestEvent> events, RequestState after) {

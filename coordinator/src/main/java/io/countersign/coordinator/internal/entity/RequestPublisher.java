@@ -290,11 +290,10 @@ final class RequestPublisher {
   void keepProhibition(RequestState after) {
     after
         .prohibition()
-        .ifPresent(
-            veto ->
-                parts
-                    .vetoes()
-                    .tell(new VetoForwarder.Keep(toDevices(after.resolved(), veto), kept -> {})));
+        .ifPresent(veto ->
+            parts
+                .vetoes()
+                .tell(new VetoForwarder.Keep(toDevices(after.resolved(), veto), kept -> {})));
   }
 
   /**

@@ -114,11 +114,8 @@ final class RequestSteps {
     step.seen().stream().filter(LatencyEstimator.Sample::isDeviceReply).forEach(replies::add);
     boolean plans = plans(step);
     if (plans || progress.phase() instanceof Phase.Idle) {
-      planned.ifPresent(
-          at ->
-              parts
-                  .window()
-                  .ended(replies, Duration.between(at, now), parts.slots().waiting() > 0));
+      planned.ifPresent(at ->
+          parts.window().ended(replies, Duration.between(at, now), parts.slots().waiting() > 0));
       replies.clear();
       planned = plans ? Optional.of(now) : Optional.empty();
     }

@@ -103,11 +103,10 @@ public final class AuditEntries {
             .map(LogRecord::line)
             .findFirst();
     return events.stream()
-        .map(
-            e ->
-                e instanceof RequestEvent.Signed s
-                    ? s.logged(line.orElseThrow(), statement.apply(line.get()))
-                    : e)
+        .map(e ->
+            e instanceof RequestEvent.Signed s
+                ? s.logged(line.orElseThrow(), statement.apply(line.get()))
+                : e)
         .toList();
   }
 

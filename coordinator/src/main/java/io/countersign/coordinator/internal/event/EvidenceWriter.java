@@ -87,22 +87,16 @@ public final class EvidenceWriter {
                 : signed.hops().stream())
             .collect(Collectors.toMap(DeviceProtocol.Hop::device, Function.identity()));
     return plan.order().stream()
-        .map(
-            device -> {
-              DeviceProtocol.Hop value = values.get(device);
-              Octets vote = votes.get(device);
-              if (value == null || vote == null) {
-                throw new IllegalStateException(
-                    "the journal has a signature without the vote or value of device " + device);
-              }
-              return new Signer(
-                  device,
-                  approvals(stored, device),
-                  vote,
-                  value.y(),
-                  value.proof(),
-                  value.signature());
-            })
+        .map(device -> {
+          DeviceProtocol.Hop value = values.get(device);
+          Octets vote = votes.get(device);
+          if (value == null || vote == null) {
+            throw new IllegalStateException(
+                "the journal has a signature without the vote or value of device " + device);
+          }
+          return new Signer(
+              device, approvals(stored, device), vote, value.y(), value.proof(), value.signature());
+        })
         .toList();
   }
 

@@ -116,14 +116,13 @@ public record Timeline(List<Moment> moments) {
     return after.approvals().getOrDefault(event.device(), Map.of()).values().stream()
         .filter(signed -> !known.contains(signed.jws().text()))
         .sorted(Comparator.comparing(signed -> signed.approval().agent()))
-        .map(
-            signed ->
-                new Moment(
-                    timeOf(signed, event, after),
-                    APPROVED,
-                    signed.approval().agent(),
-                    List.of(event.device()),
-                    acting(signed::acting)))
+        .map(signed ->
+            new Moment(
+                timeOf(signed, event, after),
+                APPROVED,
+                signed.approval().agent(),
+                List.of(event.device()),
+                acting(signed::acting)))
         .toList();
   }
 

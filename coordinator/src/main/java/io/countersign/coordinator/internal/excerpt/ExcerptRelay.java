@@ -59,12 +59,11 @@ public final class ExcerptRelay implements Extension {
             ExcerptMessage.SINCE_VERSION,
             id -> DeviceProtocol.enclose(new ExcerptMessage.AskExcerpt(id, question)))
         .thenApply(LogExcerpt.Signed.class::cast)
-        .exceptionally(
-            failure ->
-                LogExcerpt.Signed.none(
-                    failure.getCause() instanceof DeviceCalls.EarlierRelease
-                        ? "the device is down, or needs an upgrade to 0.6.0"
-                        : "the device does not answer; see 'countersign status'"))
+        .exceptionally(failure ->
+            LogExcerpt.Signed.none(
+                failure.getCause() instanceof DeviceCalls.EarlierRelease
+                    ? "the device is down, or needs an upgrade to 0.6.0"
+                    : "the device does not answer; see 'countersign status'"))
         .whenComplete((answer, failure) -> asking.remove(caller));
   }
 

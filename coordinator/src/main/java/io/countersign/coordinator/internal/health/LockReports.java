@@ -72,9 +72,8 @@ public record LockReports(Map<String, Map<String, LockState>> devices) {
   public LockReports with(String device, DeviceProtocol.Locks reported, Ring ring) {
     Map<String, LockState> keys = new TreeMap<>();
     reported.keys().stream()
-        .filter(
-            lock ->
-                ring.key(lock.key()).isPresent() && lock.offer().length() <= UnlockOffer.MAX_CHARS)
+        .filter(lock ->
+            ring.key(lock.key()).isPresent() && lock.offer().length() <= UnlockOffer.MAX_CHARS)
         .forEach(lock -> keys.put(lock.key(), completed(device, lock)));
     return new LockReports(With.entry(devices, device, keys));
   }
@@ -117,18 +116,11 @@ public record LockReports(Map<String, Map<String, LockState>> devices) {
         }
         shares.add(
             lock.filter(any -> !health.lost(device))
-                .map(
-                    one ->
-                        new LocksView.Share(
-                            key.name(),
-                            device,
-                            one.state(),
-                            one.need(),
-                            one.agents(),
-                            one.problem()))
-                .orElseGet(
-                    () ->
-                        new LocksView.Share(key.name(), device, LocksView.DOWN, 0, List.of(), "")));
+                .map(one ->
+                    new LocksView.Share(
+                        key.name(), device, one.state(), one.need(), one.agents(), one.problem()))
+                .orElseGet(() ->
+                    new LocksView.Share(key.name(), device, LocksView.DOWN, 0, List.of(), "")));
       }
     }
     return new LocksView(shares);

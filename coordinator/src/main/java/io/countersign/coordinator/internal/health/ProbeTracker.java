@@ -219,21 +219,19 @@ public final class ProbeTracker {
   public Health health() {
     Instant now = monotonicClock.instant();
     Duration lateAfter = limits.probeInterval().multipliedBy(2);
-    devices.replaceAll(
-        (name, d) ->
-            new Health.Device(
-                isWithin(limits.reachableFor(), silentSince(name, d.lastAnswer()), now)
-                    && !isRevoked(name),
-                !isWithin(lateAfter, silentSince(name, d.lastAnswer()), now),
-                d.lastAnswer(),
-                d.upSince(),
-                d.state()));
-    nodes.replaceAll(
-        (name, n) ->
-            n.at(
-                isWithin(limits.reachableFor(), silentSince(name, n.lastAnswer()), now)
-                    && !isRevoked(name),
-                n.lastAnswer()));
+    devices.replaceAll((name, d) ->
+        new Health.Device(
+            isWithin(limits.reachableFor(), silentSince(name, d.lastAnswer()), now)
+                && !isRevoked(name),
+            !isWithin(lateAfter, silentSince(name, d.lastAnswer()), now),
+            d.lastAnswer(),
+            d.upSince(),
+            d.state()));
+    nodes.replaceAll((name, n) ->
+        n.at(
+            isWithin(limits.reachableFor(), silentSince(name, n.lastAnswer()), now)
+                && !isRevoked(name),
+            n.lastAnswer()));
     servers.values().removeIf(s -> !isWithin(limits.reachableFor(), s.lastAnswer(), now));
     halted.values().removeIf(h -> !isWithin(limits.reachableFor(), h.lastAnswer(), now));
     return new Health(devices, nodes, servers, halted, locks, List.of());

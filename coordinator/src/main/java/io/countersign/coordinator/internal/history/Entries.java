@@ -131,14 +131,12 @@ final class Entries {
     }
     Map<String, Decision> distinct = new TreeMap<>();
     for (Map<String, SignedApproval> given : byDevice.values()) {
-      given.forEach(
-          (name, one) -> {
-            String comments = String.join("; ", new TreeMap<>(one.comments()).values());
-            String seen =
-                one.seen().map(said -> (granted ? Seen.NOTHING : said).label()).orElse(null);
-            Decision decision = new Decision(name, names(one.acting()), comments, seen);
-            distinct.putIfAbsent(decision.who(), decision);
-          });
+      given.forEach((name, one) -> {
+        String comments = String.join("; ", new TreeMap<>(one.comments()).values());
+        String seen = one.seen().map(said -> (granted ? Seen.NOTHING : said).label()).orElse(null);
+        Decision decision = new Decision(name, names(one.acting()), comments, seen);
+        distinct.putIfAbsent(decision.who(), decision);
+      });
     }
     return List.copyOf(distinct.values());
   }

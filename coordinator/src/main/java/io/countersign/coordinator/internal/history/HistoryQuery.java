@@ -45,13 +45,12 @@ public final class HistoryQuery {
    *     widen an audit's answer unnoticed
    */
   public HistoryQuery(Map<String, String> given) {
-    given.forEach(
-        (name, value) -> {
-          require(FILTERS.contains(name), "there is no filter '" + Name.printable(name) + "'");
-          if (!value.isBlank()) {
-            filters.put(name, value.strip());
-          }
-        });
+    given.forEach((name, value) -> {
+      require(FILTERS.contains(name), "there is no filter '" + Name.printable(name) + "'");
+      if (!value.isBlank()) {
+        filters.put(name, value.strip());
+      }
+    });
     for (String name : List.of("key", "requester", "approver")) {
       require(
           !filters.containsKey(name) || Name.isValid(value(name)),

@@ -214,11 +214,10 @@ public final class RequestHistory implements Extension {
   private <T> CompletionStage<T> ask(String caller, Work<T> work) {
     return turns
         .offer(caller, () -> answer(work))
-        .orElseGet(
-            () ->
-                CompletableFuture.failedFuture(
-                    new Unavailable(
-                        "too many of your searches of the history are running: try again")));
+        .orElseGet(() ->
+            CompletableFuture.failedFuture(
+                new Unavailable(
+                    "too many of your searches of the history are running: try again")));
   }
 
   private synchronized <T> T answer(Work<T> work) {

@@ -27,9 +27,8 @@ public record UsedFormats(Map<String, SortedSet<String>> keys) {
     Map<String, SortedSet<String>> keys = new TreeMap<>();
     for (HistoryEntry entry : signed) {
       group(entry)
-          .ifPresent(
-              group ->
-                  keys.computeIfAbsent(entry.key(), key -> new TreeSet<>()).add(group.label()));
+          .ifPresent(group ->
+              keys.computeIfAbsent(entry.key(), key -> new TreeSet<>()).add(group.label()));
     }
     return new UsedFormats(keys);
   }

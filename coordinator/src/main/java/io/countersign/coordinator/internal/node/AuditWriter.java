@@ -110,10 +110,9 @@ public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
       HeadWitness heads,
       Counters counters,
       ActorRef<LogFailed> parent) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new AuditWriter(context, timers, setup, log, heads, counters, parent)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(
+            timers -> new AuditWriter(context, timers, setup, log, heads, counters, parent)));
   }
 
   @Override
@@ -155,11 +154,10 @@ public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
         setup
             .ring()
             .party(told.from())
-            .filter(
-                party ->
-                    party.role() == Role.DEVICE
-                        || party.role() == Role.AGENTS
-                        || party.role() == Role.SERVICE)
+            .filter(party ->
+                party.role() == Role.DEVICE
+                    || party.role() == Role.AGENTS
+                    || party.role() == Role.SERVICE)
             .isPresent();
     Duration every = signer ? WITNESS_SIGNER_EVERY : WITNESS_EVERY;
     HeadWitness.Taken taken =

@@ -159,10 +159,9 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
       GroupCommitter log,
       ActorRef<SecureChannel.Message> channel,
       ActorRef<Notice> parent) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new ConfigDistributor(context, timers, setup, log, channel, parent)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(
+            timers -> new ConfigDistributor(context, timers, setup, log, channel, parent)));
   }
 
   @Override
@@ -392,14 +391,12 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
       ActorRef<CoordinatorCommand.RecordReply> nobody = getContext().getSystem().ignoreRef();
       taker
           .begin(record)
-          .ifPresent(
-              saving -> {
-                getContext()
-                    .getLog()
-                    .warn("this coordinator lacked record {}, and has it from {}", wanted, source);
-                getContext()
-                    .pipeToSelf(saving, (next, failure) -> new Saved(next, failure, nobody));
-              });
+          .ifPresent(saving -> {
+            getContext()
+                .getLog()
+                .warn("this coordinator lacked record {}, and has it from {}", wanted, source);
+            getContext().pipeToSelf(saving, (next, failure) -> new Saved(next, failure, nobody));
+          });
     } catch (EvidenceException e) {
       if (reported.add(source)) {
         getContext()

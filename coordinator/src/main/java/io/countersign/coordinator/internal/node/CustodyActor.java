@@ -86,14 +86,13 @@ public final class CustodyActor extends AbstractBehavior<CustodyActor.Message> {
   }
 
   public static Behavior<Message> create(CoordinatorSetup setup, Parts parts) {
-    return Behaviors.withTimers(
-        timers -> {
-          timers.startTimerWithFixedDelay(new Take(new CustodyInput.Tick()), CustodyDriver.TICK);
-          // A restart would forget the journal's automatic record, so a failed step is skipped.
-          return Behaviors.supervise(
-                  Behaviors.<Message>setup(context -> new CustodyActor(context, setup, parts)))
-              .onFailure(SupervisorStrategy.resume());
-        });
+    return Behaviors.withTimers(timers -> {
+      timers.startTimerWithFixedDelay(new Take(new CustodyInput.Tick()), CustodyDriver.TICK);
+      // A restart would forget the journal's automatic record, so a failed step is skipped.
+      return Behaviors.supervise(
+              Behaviors.<Message>setup(context -> new CustodyActor(context, setup, parts)))
+          .onFailure(SupervisorStrategy.resume());
+    });
   }
 
   @Override

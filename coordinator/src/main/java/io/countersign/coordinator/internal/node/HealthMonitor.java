@@ -184,20 +184,10 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
       ClockWatch clocks,
       ActorRef<SecureChannel.Message> channel,
       ActorRef<Changed> parent) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new HealthMonitor(
-                        context,
-                        timers,
-                        setup,
-                        log,
-                        monotonicClock,
-                        board,
-                        clocks,
-                        channel,
-                        parent)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers ->
+            new HealthMonitor(
+                context, timers, setup, log, monotonicClock, board, clocks, channel, parent)));
   }
 
   @Override
@@ -286,11 +276,10 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
   private Behavior<Message> onFormats(Formats formats) {
     guarded().stream()
         .filter(formats::knowsSources)
-        .filter(
-            device ->
-                ring.messageServerOf(device).stream()
-                    .map(Ring.Party::name)
-                    .allMatch(formats::knowsSources))
+        .filter(device ->
+            ring.messageServerOf(device).stream()
+                .map(Ring.Party::name)
+                .allMatch(formats::knowsSources))
         .forEach(this::askSourcesOf);
     return this;
   }
@@ -422,23 +411,21 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
     health.clocks().forEach(one -> all.add(one.name() + " has a wrong clock"));
     health
         .devices()
-        .forEach(
-            (name, d) -> {
-              if (d.reachable()) {
-                all.add(name);
-                d.state().keys().forEach(key -> all.add(name + " " + key));
-                all.addAll(health.locks().summary(name));
-              }
-            });
+        .forEach((name, d) -> {
+          if (d.reachable()) {
+            all.add(name);
+            d.state().keys().forEach(key -> all.add(name + " " + key));
+            all.addAll(health.locks().summary(name));
+          }
+        });
     health
         .nodes()
-        .forEach(
-            (name, n) -> {
-              if (n.reachable()) {
-                all.add(name);
-                n.state().agents().forEach(agent -> all.add(name + " " + agent));
-              }
-            });
+        .forEach((name, n) -> {
+          if (n.reachable()) {
+            all.add(name);
+            n.state().agents().forEach(agent -> all.add(name + " " + agent));
+          }
+        });
     return all;
   }
 

@@ -61,13 +61,12 @@ final class NodeVersions {
    */
   Map<String, Integer> known(Duration now) {
     Map<String, Integer> known = new HashMap<>();
-    reports.forEach(
-        (node, report) -> {
-          if (report.version() >= Versions.RECORDS
-              || now.minus(report.at()).compareTo(OLDER_EXPIRES) < 0) {
-            known.put(node, report.version());
-          }
-        });
+    reports.forEach((node, report) -> {
+      if (report.version() >= Versions.RECORDS
+          || now.minus(report.at()).compareTo(OLDER_EXPIRES) < 0) {
+        known.put(node, report.version());
+      }
+    });
     return known;
   }
 }

@@ -202,10 +202,9 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
     if (server.isPresent() && message instanceof DeviceProtocol.RouteHop wanted) {
       versions
           .usable(to, wanted)
-          .map(
-              route ->
-                  new ServerProtocol.PassRoute(
-                      route, ServerProtocol.Pass.of(route, endpoint.seal(to, route))))
+          .map(route ->
+              new ServerProtocol.PassRoute(
+                  route, ServerProtocol.Pass.of(route, endpoint.seal(to, route))))
           .ifPresent(pass -> endpoint.send(server.get().name(), pass));
     } else if (server.isPresent() && message instanceof DeviceProtocol toDevice) {
       SealedEnvelope sealed = endpoint.seal(to, toDevice);

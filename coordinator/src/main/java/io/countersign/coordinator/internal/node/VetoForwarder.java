@@ -98,10 +98,8 @@ public final class VetoForwarder extends AbstractBehavior<VetoForwarder.Message>
 
   public static Behavior<Message> create(
       CoordinatorSetup setup, HealthBoard board, ActorRef<SecureChannel.Message> channel) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new VetoForwarder(context, timers, setup, board, channel)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new VetoForwarder(context, timers, setup, board, channel)));
   }
 
   @Override

@@ -19,17 +19,14 @@ public final class RefreshReminder {
   private RefreshReminder() {}
 
   public static Behavior<Tick> create(Ring ring, InstantSource clock, ApprovalListener listener) {
-    return Behaviors.withTimers(
-        timers -> {
-          timers.startTimerWithFixedDelay(new Tick(), Duration.ofMinutes(1));
-          return Behaviors.receiveMessage(
-              tick -> {
-                Ring current = ring.snapshot();
-                Instant now = clock.instant();
-                DueRefresh.of(current, now)
-                    .ifPresent(due -> listener.refreshDue(current, due, now));
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.withTimers(timers -> {
+      timers.startTimerWithFixedDelay(new Tick(), Duration.ofMinutes(1));
+      return Behaviors.receiveMessage(tick -> {
+        Ring current = ring.snapshot();
+        Instant now = clock.instant();
+        DueRefresh.of(current, now).ifPresent(due -> listener.refreshDue(current, due, now));
+        return Behaviors.same();
+      });
+    });
   }
 }

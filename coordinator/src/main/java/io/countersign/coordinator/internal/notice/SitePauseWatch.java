@@ -23,22 +23,20 @@ public final class SitePauseWatch {
   /** Returns the actor, which calls {@code changed} with a device's name, and true for a pause. */
   public static Behavior<Tick> create(
       Supplier<Health> health, BiConsumer<String, Boolean> changed) {
-    return Behaviors.withTimers(
-        timers -> {
-          Set<String> known = new HashSet<>();
-          timers.startTimerWithFixedDelay(new Tick(), INTERVAL);
-          return Behaviors.receiveMessage(
-              tick -> {
-                for (var device : health.get().devices().entrySet()) {
-                  String name = device.getKey();
-                  boolean paused =
-                      device.getValue().state().alarms().contains(DeviceCondition.PAUSED.alarm());
-                  if (paused ? known.add(name) : known.remove(name)) {
-                    changed.accept(name, paused);
-                  }
-                }
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.withTimers(timers -> {
+      Set<String> known = new HashSet<>();
+      timers.startTimerWithFixedDelay(new Tick(), INTERVAL);
+      return Behaviors.receiveMessage(tick -> {
+        for (var device : health.get().devices().entrySet()) {
+          String name = device.getKey();
+          boolean paused =
+              device.getValue().state().alarms().contains(DeviceCondition.PAUSED.alarm());
+          if (paused ? known.add(name) : known.remove(name)) {
+            changed.accept(name, paused);
+          }
+        }
+        return Behaviors.same();
+      });
+    });
   }
 }

@@ -101,11 +101,10 @@ public final class PauseBook {
   /** Stops enforcing the pauses that no card signed, which release 0.6.0 adopted from devices. */
   PauseBook withoutForged(Ring ring) {
     Map<String, Entry> next = new LinkedHashMap<>(entries);
-    next.replaceAll(
-        (id, one) ->
-            one.status() == Status.IN_FORCE && !one.signed().isAuthentic(ring)
-                ? one.as(Status.REPORTED, List.of())
-                : one);
+    next.replaceAll((id, one) ->
+        one.status() == Status.IN_FORCE && !one.signed().isAuthentic(ring)
+            ? one.as(Status.REPORTED, List.of())
+            : one);
     return new PauseBook(next, read);
   }
 

@@ -113,11 +113,10 @@ public final class PauseRelay {
     book = stored.withoutForged(ring());
     adopt = store;
     devices()
-        .forEach(
-            (name, peer) -> {
-              peer.due.clear();
-              forward(name, peer, PER_ROUND);
-            });
+        .forEach((name, peer) -> {
+          peer.due.clear();
+          forward(name, peer, PER_ROUND);
+        });
   }
 
   /** Reads a node's message, and returns true if it concerned only pauses. */
@@ -210,9 +209,8 @@ public final class PauseRelay {
     peer.shown = Stream.concat(authentic.stream(), forged.stream().limit(FORGED_SHOWN)).toList();
     authentic.stream()
         .filter(pause -> book.entry(pause).status() == PauseBook.Status.REPORTED)
-        .filter(
-            pause ->
-                verifies(pause) || holders(pause.id()).size() >= ring.swa().record().threshold())
+        .filter(pause ->
+            verifies(pause) || holders(pause.id()).size() >= ring.swa().record().threshold())
         .forEach(adopt);
   }
 
@@ -224,14 +222,13 @@ public final class PauseRelay {
     Duration now = NodeClock.monotonic(clock);
     List<PauseBook.Entry> entries = new ArrayList<>(book.entries());
     Collections.reverse(entries);
-    entries.removeIf(
-        one ->
-            one.status() == PauseBook.Status.REPORTED
-                || peer.ended.containsKey(one.id())
-                || (!one.isResumed()
-                    && peer.held.containsKey(one.id())
-                    && !peer.unlisted.contains(one.id()))
-                || peer.due.getOrDefault(one.id(), now).compareTo(now) > 0);
+    entries.removeIf(one ->
+        one.status() == PauseBook.Status.REPORTED
+            || peer.ended.containsKey(one.id())
+            || (!one.isResumed()
+                && peer.held.containsKey(one.id())
+                && !peer.unlisted.contains(one.id()))
+            || peer.due.getOrDefault(one.id(), now).compareTo(now) > 0);
     entries.sort(
         Comparator.comparing((PauseBook.Entry one) -> peer.due.containsKey(one.id()))
             .thenComparing(one -> peer.due.getOrDefault(one.id(), now)));
@@ -326,10 +323,9 @@ public final class PauseRelay {
   synchronized Map<String, String> receipts(String id, boolean ended) {
     Map<String, String> receipts = new TreeMap<>();
     devices()
-        .forEach(
-            (name, peer) ->
-                Optional.ofNullable((ended ? peer.ended : peer.held).get(id))
-                    .ifPresent(text -> receipts.put(name, text)));
+        .forEach((name, peer) ->
+            Optional.ofNullable((ended ? peer.ended : peer.held).get(id))
+                .ifPresent(text -> receipts.put(name, text)));
     return receipts;
   }
 }

@@ -88,11 +88,10 @@ public final class PauseStore
 
   public static Behavior<Message> create(
       PauseRelay relay, GroupCommitter log, ActorRef<Notice> parent, Consumer<PauseView> listener) {
-    return Behaviors.setup(
-        context -> {
-          var store = new PauseStore(relay, log, parent, listener, context);
-          return store.backlog.around(store);
-        });
+    return Behaviors.setup(context -> {
+      var store = new PauseStore(relay, log, parent, listener, context);
+      return store.backlog.around(store);
+    });
   }
 
   private static Optional<Backlog.Quota> quota(Message message) {
@@ -161,12 +160,11 @@ public final class PauseStore
     }
     return Effect()
         .persist(logged.events())
-        .thenRun(
-            (PauseBook after) -> {
-              publish(after);
-              logged.events().forEach(this::announce);
-              logged.change().stored().complete(true);
-            });
+        .thenRun((PauseBook after) -> {
+          publish(after);
+          logged.events().forEach(this::announce);
+          logged.change().stored().complete(true);
+        });
   }
 
   private void publish(PauseBook book) {

@@ -89,14 +89,13 @@ record PauseViews(PauseRelay relay) {
     List<PauseView.Waiting> waiting =
         caller
             .filter(name -> !entry.isResumed())
-            .map(
-                name ->
-                    relay
-                        .open()
-                        .heldBy(pause)
-                        .filter(one -> people.contains(name) || one.requester().equals(name))
-                        .limit(most)
-                        .toList())
+            .map(name ->
+                relay
+                    .open()
+                    .heldBy(pause)
+                    .filter(one -> people.contains(name) || one.requester().equals(name))
+                    .limit(most)
+                    .toList())
             .orElse(List.of());
     return new PauseView(
         entry.id(),

@@ -28,15 +28,14 @@ record GroupReport(GroupState state, Optional<MemberStatus> earlier) {
     List<Member> members = new ArrayList<>();
     state
         .answering()
-        .forEach(
-            (name, status) ->
-                members.add(
-                    new Member(
-                        name,
-                        stateOf(status),
-                        status.committed(),
-                        status.problem(),
-                        status.restore())));
+        .forEach((name, status) ->
+            members.add(
+                new Member(
+                    name,
+                    stateOf(status),
+                    status.committed(),
+                    status.problem(),
+                    status.restore())));
     state.silent().forEach((name, why) -> members.add(new Member(name, Member.SILENT, -1, why)));
     members.sort(Comparator.comparing(Member::name));
     return new CoordinatorReport(

@@ -143,11 +143,10 @@ record Membership(
   private boolean leadsMajorityWithoutUs(MemberStatus leader) {
     long following =
         peers.values().stream()
-            .filter(
-                peer ->
-                    peer.stage() == Stage.VOTER
-                        && peer.group().equals(leader.group())
-                        && peer.term() == leader.term())
+            .filter(peer ->
+                peer.stage() == Stage.VOTER
+                    && peer.group().equals(leader.group())
+                    && peer.term() == leader.term())
             .count();
     return 2 * following > coordinators.size();
   }

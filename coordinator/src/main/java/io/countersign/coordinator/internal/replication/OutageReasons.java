@@ -63,9 +63,8 @@ record OutageReasons(Membership view) {
   /** Names the other coordinators whose status passes a test. A silent one has none. */
   private String namesOfOthers(Predicate<Optional<MemberStatus>> test) {
     return view.coordinators().stream()
-        .filter(
-            name ->
-                !name.equals(view.self()) && test.test(Optional.ofNullable(view.peers().get(name))))
+        .filter(name ->
+            !name.equals(view.self()) && test.test(Optional.ofNullable(view.peers().get(name))))
         .collect(Collectors.joining(" and "));
   }
 }

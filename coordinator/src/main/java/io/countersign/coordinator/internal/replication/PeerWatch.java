@@ -107,13 +107,12 @@ final class PeerWatch {
   /** Returns the status of each peer that answers, by name. */
   Map<String, MemberStatus> fresh() {
     Map<String, MemberStatus> statuses = new TreeMap<>();
-    peers.forEach(
-        (name, peer) -> {
-          Answer answer = peer.answer;
-          if (answer != null && peer.failure.isEmpty() && !answer.received().isOlderThan(MAX_AGE)) {
-            statuses.put(name, answer.status());
-          }
-        });
+    peers.forEach((name, peer) -> {
+      Answer answer = peer.answer;
+      if (answer != null && peer.failure.isEmpty() && !answer.received().isOlderThan(MAX_AGE)) {
+        statuses.put(name, answer.status());
+      }
+    });
     return statuses;
   }
 
@@ -142,10 +141,9 @@ final class PeerWatch {
         Stream.concat(
                 Stream.of(Duration.ZERO),
                 answers()
-                    .map(
-                        answer ->
-                            Duration.between(Instant.ofEpochMilli(answer.status().clock()), now)
-                                .minus(answer.received().age())))
+                    .map(answer ->
+                        Duration.between(Instant.ofEpochMilli(answer.status().clock()), now)
+                            .minus(answer.received().age())))
             .sorted()
             .toList();
     Duration lower = offsets.get((offsets.size() - 1) / 2);

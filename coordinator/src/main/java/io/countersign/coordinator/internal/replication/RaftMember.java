@@ -165,11 +165,10 @@ final class RaftMember implements AutoCloseable {
   Optional<Throwable> failure() {
     return machine
         .failure()
-        .or(
-            () ->
-                division.getInfo().isAlive()
-                    ? Optional.empty()
-                    : Optional.of(new IOException("Ratis has stopped: see this node's log")));
+        .or(() ->
+            division.getInfo().isAlive()
+                ? Optional.empty()
+                : Optional.of(new IOException("Ratis has stopped: see this node's log")));
   }
 
   long term() {

@@ -120,10 +120,9 @@ final class Answers {
       TransitionBuilder step, String device, ShareAccess access) {
     return access.wanted().stream()
         .flatMap(name -> step.ring().agent(name, device).stream())
-        .filter(
-            agent ->
-                !QuorumView.of(step).awaited().decidesManually(agent)
-                    && !step.health().nodeLost(agent.node()))
+        .filter(agent ->
+            !QuorumView.of(step).awaited().decidesManually(agent)
+                && !step.health().nodeLost(agent.node()))
         .toList();
   }
 
@@ -215,10 +214,9 @@ final class Answers {
   static boolean awaitsVerdict(TransitionBuilder step) {
     QuorumView view = QuorumView.of(step);
     return view.devices().stream()
-        .anyMatch(
-            device ->
-                view.unlocking().access(device).awaitsVerdict()
-                    && !isOverdue(step.progress().answers(), device, step.now()));
+        .anyMatch(device ->
+            view.unlocking().access(device).awaitsVerdict()
+                && !isOverdue(step.progress().answers(), device, step.now()));
   }
 
   /** The transitions of an unlock request, which is approved and never signed. */
@@ -295,11 +293,10 @@ final class Answers {
   static void relock(TransitionBuilder step) {
     step.stored().history().answers().devices().keySet().stream()
         .sorted()
-        .forEach(
-            device ->
-                step.effect(
-                    new RequestEffect.ToDevice(
-                        device, new DeviceProtocol.Relock(step.resolved().id()))));
+        .forEach(device ->
+            step.effect(
+                new RequestEffect.ToDevice(
+                    device, new DeviceProtocol.Relock(step.resolved().id()))));
   }
 
   /** Returns the times at which something is to be sent again. */
@@ -308,11 +305,10 @@ final class Answers {
     AnswerProgress progress = step.progress().answers();
     progress
         .deliveries()
-        .forEach(
-            (device, last) -> {
-              times.add(resend(step, device, last));
-              times.add(last.first().plus(VERDICT));
-            });
+        .forEach((device, last) -> {
+          times.add(resend(step, device, last));
+          times.add(last.first().plus(VERDICT));
+        });
     progress.asks().values().forEach(ask -> times.add(ask.next()));
     if (isDeferred(step)) {
       times.add(step.now().plus(VERDICT));

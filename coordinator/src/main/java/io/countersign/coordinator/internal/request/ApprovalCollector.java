@@ -171,11 +171,10 @@ public final class ApprovalCollector {
   public static long copiesBytes(ResolvedRequest resolved, Ring ring) {
     long agents =
         resolved.key().record().devices().stream()
-            .mapToLong(
-                device ->
-                    ring.agentsOf(device.name(), resolved.key().name()).stream()
-                        .filter(agent -> !agent.node().isEmpty())
-                        .count())
+            .mapToLong(device ->
+                ring.agentsOf(device.name(), resolved.key().name()).stream()
+                    .filter(agent -> !agent.node().isEmpty())
+                    .count())
             .sum();
     return agents * Math.max(LEAST_COPY, resolved.content().map(Octets::length).orElse(0));
   }

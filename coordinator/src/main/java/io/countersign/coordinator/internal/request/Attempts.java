@@ -107,13 +107,12 @@ final class Attempts {
     List<String> reasons = new ArrayList<>();
     step.stored().excluded().values().stream()
         .sorted(Comparator.comparingInt(RequestEvent.Exclusion::device))
-        .forEach(
-            e ->
-                reasons.add(
-                    step.resolved().nameOf(e.device())
-                        + (e.culprit() ? " gave a wrong value (" : " refuses (")
-                        + e.check()
-                        + ")"));
+        .forEach(e ->
+            reasons.add(
+                step.resolved().nameOf(e.device())
+                    + (e.culprit() ? " gave a wrong value (" : " refuses (")
+                    + e.check()
+                    + ")"));
     step.stored().declined().entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
         .forEach(e -> reasons.add(e.getKey() + " declined (" + e.getValue() + ")"));

@@ -34,11 +34,10 @@ public final class AwaitedApprovers {
       return List.of();
     }
     List<Ring.Agent> asked = view.askable(device);
-    asked.removeIf(
-        a ->
-            decidesManually(a)
-                || stored.withdrawn().containsKey(a.name())
-                || context.health().nodeLost(a.node()));
+    asked.removeIf(a ->
+        decidesManually(a)
+            || stored.withdrawn().containsKey(a.name())
+            || context.health().nodeLost(a.node()));
     return asked;
   }
 

@@ -84,11 +84,10 @@ public final class Decisions {
     /** Returns the uses that the approvals among the events make of counted substitutions. */
     public List<DelegationUses.Used> delegationUses() {
       return events.stream()
-          .flatMap(
-              event ->
-                  event instanceof RequestEvent.ApprovalsGathered gathered
-                      ? gathered.approvals().stream()
-                      : Stream.<String>empty())
+          .flatMap(event ->
+              event instanceof RequestEvent.ApprovalsGathered gathered
+                  ? gathered.approvals().stream()
+                  : Stream.<String>empty())
           .flatMap(text -> DelegationUses.Used.of(SignedApproval.again(text)).stream())
           .distinct()
           .toList();

@@ -19,32 +19,25 @@ final class Outvoted {
    */
   static boolean couldBeAmong(TransitionBuilder step, List<Ring.Agent> agents) {
     return agents.stream()
-        .anyMatch(
-            one ->
-                Rebuilders.isRebuilder(
-                    step.ring().policy(), one.name(), step.resolved().key().name()));
+        .anyMatch(one ->
+            Rebuilders.isRebuilder(step.ring().policy(), one.name(), step.resolved().key().name()));
   }
 
   /** Stores each remaining difference, so that a requester cannot hide one by cancelling. */
   static void recordAtEnd(TransitionBuilder step) {
     step.progress()
         .asks()
-        .forEach(
-            (name, ask) -> {
-              if (ask.check().equals(Rebuilders.DIFFERS)
-                  && !step.stored().declined().containsKey(name)) {
-                step.ring()
-                    .agent(name)
-                    .ifPresent(
-                        agent ->
-                            step.emit(
-                                new RequestEvent.AgentDeclined(
-                                    name,
-                                    agent.device(),
-                                    ask.declined().orElse(""),
-                                    step.seconds())));
-              }
-            });
+        .forEach((name, ask) -> {
+          if (ask.check().equals(Rebuilders.DIFFERS)
+              && !step.stored().declined().containsKey(name)) {
+            step.ring()
+                .agent(name)
+                .ifPresent(agent ->
+                    step.emit(
+                        new RequestEvent.AgentDeclined(
+                            name, agent.device(), ask.declined().orElse(""), step.seconds())));
+          }
+        });
   }
 
   /**
@@ -54,20 +47,19 @@ final class Outvoted {
   static void record(TransitionBuilder step) {
     step.progress()
         .asks()
-        .forEach(
-            (name, ask) -> {
-              if (ask.check().equals(Rebuilders.DIFFERS)
-                  && !step.stored().declined().containsKey(name)) {
-                QuorumView view = QuorumView.of(step);
-                String device = step.ring().agent(name).orElseThrow().device();
-                if (view.quorums() >= step.resolved().threshold()
-                    && !view.isQuorate(device)
-                    && !view.approvals(device).containsKey(name)) {
-                  step.emit(
-                      new RequestEvent.AgentDeclined(
-                          name, device, ask.declined().orElse(""), step.seconds()));
-                }
-              }
-            });
+        .forEach((name, ask) -> {
+          if (ask.check().equals(Rebuilders.DIFFERS)
+              && !step.stored().declined().containsKey(name)) {
+            QuorumView view = QuorumView.of(step);
+            String device = step.ring().agent(name).orElseThrow().device();
+            if (view.quorums() >= step.resolved().threshold()
+                && !view.isQuorate(device)
+                && !view.approvals(device).containsKey(name)) {
+              step.emit(
+                  new RequestEvent.AgentDeclined(
+                      name, device, ask.declined().orElse(""), step.seconds()));
+            }
+          }
+        });
   }
 }

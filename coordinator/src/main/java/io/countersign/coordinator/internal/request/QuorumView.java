@@ -340,12 +340,11 @@ public final class QuorumView {
         List.of(decided().approvals(), progress.approvals())) {
       source
           .getOrDefault(device, Map.of())
-          .forEach(
-              (agent, approval) -> {
-                if (counts(agent, approval)) {
-                  valid.put(agent, approval);
-                }
-              });
+          .forEach((agent, approval) -> {
+            if (counts(agent, approval)) {
+              valid.put(agent, approval);
+            }
+          });
     }
     return Collections.unmodifiableMap(valid);
   }

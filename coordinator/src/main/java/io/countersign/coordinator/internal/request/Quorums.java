@@ -31,9 +31,8 @@ final class Quorums {
           .computeIfAbsent(signed.approval().device(), device -> new ArrayList<>())
           .add(signed.jws().text());
     }
-    byDevice.forEach(
-        (device, texts) ->
-            step.emit(new RequestEvent.ApprovalsGathered(device, texts, step.seconds())));
+    byDevice.forEach((device, texts) ->
+        step.emit(new RequestEvent.ApprovalsGathered(device, texts, step.seconds())));
   }
 
   /**

@@ -129,11 +129,10 @@ public record RecordOrder(
             ? behind(true, Instant.ofEpochSecond(backedSince).plus(TO_FINISH), now)
                 .or(() -> behind(false, local.plus(TO_BACK), now))
             : Optional.empty();
-    return rival.or(
-        () ->
-            Optional.of(local.plus(TO_REQUEST))
-                .filter(now::isBefore)
-                .map(until -> "it follows another local change, and so waits until " + until));
+    return rival.or(() ->
+        Optional.of(local.plus(TO_REQUEST))
+            .filter(now::isBefore)
+            .map(until -> "it follows another local change, and so waits until " + until));
   }
 
   private Optional<String> behind(boolean onlyBacked, Instant until, Instant now) {
@@ -142,10 +141,9 @@ public record RecordOrder(
         .map(rival -> rival.getKey().hex())
         .sorted()
         .findFirst()
-        .map(
-            id ->
-                "an ordinary change goes first, request %s, until %s at the latest: finish or cancel that, or use --not-local"
-                    .formatted(id, until));
+        .map(id ->
+            "an ordinary change goes first, request %s, until %s at the latest: finish or cancel that, or use --not-local"
+                .formatted(id, until));
   }
 
   private static boolean isLocal(RequestState stored, Ring ring) {

@@ -129,10 +129,9 @@ public final class RequestViews {
     clocks.forEach(
         one -> names.computeIfAbsent(one.amount(), amount -> new ArrayList<>()).add(one.name()));
     return names.entrySet().stream()
-        .map(
-            same ->
-                "the clock of %s is %s that of the coordinator"
-                    .formatted(String.join(", ", same.getValue()), same.getKey()))
+        .map(same ->
+            "the clock of %s is %s that of the coordinator"
+                .formatted(String.join(", ", same.getValue()), same.getKey()))
         .toList();
   }
 
@@ -183,16 +182,14 @@ public final class RequestViews {
     }
     // A person whose approval or unlock answer is missing at one of their devices must approve
     // again.
-    names.removeIf(
-        name ->
-            stored.isOpen()
-                && quorumView.isPerson(name)
-                && quorumView.devicesOf(name).stream()
-                    .filter(device -> !quorumView.isBlocked(name, device))
-                    .anyMatch(
-                        device ->
-                            !quorumView.approvals(device).containsKey(name)
-                                || quorumView.unlocking().access(device).wanted().contains(name)));
+    names.removeIf(name ->
+        stored.isOpen()
+            && quorumView.isPerson(name)
+            && quorumView.devicesOf(name).stream()
+                .filter(device -> !quorumView.isBlocked(name, device))
+                .anyMatch(device ->
+                    !quorumView.approvals(device).containsKey(name)
+                        || quorumView.unlocking().access(device).wanted().contains(name)));
     return List.copyOf(names);
   }
 
@@ -201,11 +198,10 @@ public final class RequestViews {
     stored.declined().forEach((agent, reason) -> all.add(declined(agent, true, reason)));
     progress
         .asks()
-        .forEach(
-            (agent, ask) ->
-                ask.declined()
-                    .filter(reason -> !stored.declined().containsKey(agent))
-                    .ifPresent(reason -> all.add(declined(agent, false, reason))));
+        .forEach((agent, ask) ->
+            ask.declined()
+                .filter(reason -> !stored.declined().containsKey(agent))
+                .ifPresent(reason -> all.add(declined(agent, false, reason))));
     all.sort(Comparator.comparing(RequestView.DeclinedView::agent));
     return all;
   }

@@ -144,13 +144,12 @@ final class RoutedHops {
     try {
       return hops.stream().map(Hop::device).toList().equals(planned)
           && SerialRound.chain(step, hops, Map.of()).stream()
-              .allMatch(
-                  hop ->
-                      Attempts.signedBy(
-                          step,
-                          hop.device(),
-                          SignedOctets.hop(step.resolved().record(), header, hop),
-                          hops.get(hop.position() - 1).signature()));
+              .allMatch(hop ->
+                  Attempts.signedBy(
+                      step,
+                      hop.device(),
+                      SignedOctets.hop(step.resolved().record(), header, hop),
+                      hops.get(hop.position() - 1).signature()));
     } catch (CheckFailed malformed) {
       return false;
     }

@@ -97,11 +97,8 @@ record ShareAccess(
             .orElse("");
     List<String> owing =
         keepers.stream()
-            .filter(
-                agent ->
-                    answers.size() < need
-                        && approved.contains(agent)
-                        && stored.takes(device, agent))
+            .filter(agent ->
+                answers.size() < need && approved.contains(agent) && stored.takes(device, agent))
             .toList();
     return new ShareAccess(Way.ANSWERS, need, keepers, offer, answers, owing);
   }

@@ -100,13 +100,8 @@ public final class SurvivalGate {
   private static Set<String> signers(RequestState stored, QuorumView view) {
     return stored.approvals().values().stream()
         .flatMap(given -> given.values().stream())
-        .flatMap(
-            one ->
-                view
-                    .acting(one)
-                    .map(Acting::names)
-                    .orElse(List.of(one.approval().agent()))
-                    .stream())
+        .flatMap(one ->
+            view.acting(one).map(Acting::names).orElse(List.of(one.approval().agent())).stream())
         .collect(Collectors.toSet());
   }
 
@@ -124,9 +119,8 @@ public final class SurvivalGate {
         .map(Octets::toByteArray)
         .filter(OwnerConsent::isConsent)
         .flatMap(bytes -> consented(bytes, step.quorumView().ring()))
-        .ifPresent(
-            record ->
-                signers(stored, step.quorumView()).forEach(name -> cards.consented(name, record)));
+        .ifPresent(record ->
+            signers(stored, step.quorumView()).forEach(name -> cards.consented(name, record)));
   }
 
   private static Optional<RingRecord> consented(byte[] consent, Ring ring) {

@@ -130,21 +130,19 @@ public record TransientState(
 
   /** Notes that a device reported the attempt number as used. */
   TransientState withUsed(String device, int numbersToSkip) {
-    return with(
-        draft -> {
-          draft.used = With.member(used, device);
-          draft.skip = numbersToSkip;
-        });
+    return with(draft -> {
+      draft.used = With.member(used, device);
+      draft.skip = numbersToSkip;
+    });
   }
 
   TransientState failed(String reason, Instant nextPlan) {
-    return with(
-        draft -> {
-          draft.phase = new Phase.Idle();
-          draft.failures = failures + 1;
-          draft.lastFailure = reason;
-          draft.planNotBefore = nextPlan;
-        });
+    return with(draft -> {
+      draft.phase = new Phase.Idle();
+      draft.failures = failures + 1;
+      draft.lastFailure = reason;
+      draft.planNotBefore = nextPlan;
+    });
   }
 
   /** Resets the skip count once an attempt is planned. */
@@ -154,11 +152,10 @@ public record TransientState(
 
   /** Sets the agents to whom a copy of the document is in transit. */
   TransientState withCopies(Set<String> agents, Instant until) {
-    return with(
-        draft -> {
-          draft.copies = agents;
-          draft.copiesUntil = until;
-        });
+    return with(draft -> {
+      draft.copies = agents;
+      draft.copiesUntil = until;
+    });
   }
 
   TransientState withMandate(RequestState value) {

@@ -87,16 +87,14 @@ public final class UnlockView {
           .answers()
           .reply(device)
           .filter(reply -> deferred.isEmpty())
-          .filter(
-              reply ->
-                  reply.again().isEmpty() && !reply.problem().isEmpty() && view.isQuorate(device))
+          .filter(reply ->
+              reply.again().isEmpty() && !reply.problem().isEmpty() && view.isQuorate(device))
           .ifPresent(reply -> hints.add(device + ": " + reply.problem()));
     }
-    again.forEach(
-        (agent, at) ->
-            hints.add(
-                "%s must approve again, to unlock %s (restarted, or down at the time)"
-                    .formatted(agent, String.join(", ", at))));
+    again.forEach((agent, at) ->
+        hints.add(
+            "%s must approve again, to unlock %s (restarted, or down at the time)"
+                .formatted(agent, String.join(", ", at))));
     if (!view.planner().approvalsComplete()) {
       hints.addAll(unfittingApprovals());
     }
@@ -122,10 +120,9 @@ public final class UnlockView {
       }
     }
     return byKeepers.entrySet().stream()
-        .map(
-            lock ->
-                "the approvals so far do not unlock %s, where only the cards of %s fit the lock"
-                    .formatted(String.join(", ", lock.getValue()), lock.getKey()))
+        .map(lock ->
+            "the approvals so far do not unlock %s, where only the cards of %s fit the lock"
+                .formatted(String.join(", ", lock.getValue()), lock.getKey()))
         .toList();
   }
 

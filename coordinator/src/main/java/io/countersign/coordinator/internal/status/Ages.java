@@ -57,19 +57,18 @@ final class Ages {
     List<CountsView.SourceAge> ages = new ArrayList<>();
     board
         .sources()
-        .forEach(
-            (device, report) -> {
-              if (board.latest().device(device).filter(Health.Device::reachable).isEmpty()) {
-                return;
-              }
-              for (String source : ring.guard(device).map(GuardPolicy::sources).orElse(List.of())) {
-                report.sources().stream()
-                    .filter(one -> one.source().equals(source) && !ring.revokes(source))
-                    .findFirst()
-                    .map(one -> new CountsView.SourceAge(device, source, Math.max(0, one.millis())))
-                    .ifPresent(ages::add);
-              }
-            });
+        .forEach((device, report) -> {
+          if (board.latest().device(device).filter(Health.Device::reachable).isEmpty()) {
+            return;
+          }
+          for (String source : ring.guard(device).map(GuardPolicy::sources).orElse(List.of())) {
+            report.sources().stream()
+                .filter(one -> one.source().equals(source) && !ring.revokes(source))
+                .findFirst()
+                .map(one -> new CountsView.SourceAge(device, source, Math.max(0, one.millis())))
+                .ifPresent(ages::add);
+          }
+        });
     return ages;
   }
 

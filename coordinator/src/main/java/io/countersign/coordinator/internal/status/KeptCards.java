@@ -47,13 +47,12 @@ public final class KeptCards {
       return new Sign(name, Sign.DOWN, -1, node + " does not answer");
     }
     return KeptCard.read(health.policyOf(name, node), card.serial())
-        .map(
-            kept ->
-                switch (kept) {
-                  case USABLE -> new Sign(name, Sign.UP, -1, "");
-                  case LOCKED -> new Sign(name, Sign.LOCKED, -1, "at " + node);
-                  case GONE -> new Sign(name, Sign.LOST, -1, node + " does not have its key");
-                })
+        .map(kept ->
+            switch (kept) {
+              case USABLE -> new Sign(name, Sign.UP, -1, "");
+              case LOCKED -> new Sign(name, Sign.LOCKED, -1, "at " + node);
+              case GONE -> new Sign(name, Sign.LOST, -1, node + " does not have its key");
+            })
         .orElseGet(() -> Sign.unknown(name, node + " does not say whether it has the key"));
   }
 }

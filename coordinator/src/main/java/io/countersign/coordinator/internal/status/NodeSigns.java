@@ -32,9 +32,8 @@ record NodeSigns(Ring ring, HealthBoard board, Instant now) {
     ring.inForce(Role.AGENTS).forEach(node -> all.add(approvers(node.name())));
     ring.inForce(Role.AGENTS).forEach(node -> console(node.name()).ifPresent(all::add));
     ring.inForce(Role.HEARTBEAT)
-        .forEach(
-            node ->
-                all.add(heard(node.name(), GuardPolicy::sources, GuardPolicy::disarmAfterMillis)));
+        .forEach(node ->
+            all.add(heard(node.name(), GuardPolicy::sources, GuardPolicy::disarmAfterMillis)));
     ring.inForce(Role.SATELLITE)
         .forEach(
             node -> all.add(heard(node.name(), GuardPolicy::satellites, GuardPolicy::wordMillis)));
@@ -57,10 +56,9 @@ record NodeSigns(Ring ring, HealthBoard board, Instant now) {
     return board
         .latest()
         .device(name)
-        .flatMap(
-            device ->
-                DeviceToken.in(name, device.state().alarms())
-                    .map(token -> device.reachable() ? token : token.outdated()));
+        .flatMap(device ->
+            DeviceToken.in(name, device.state().alarms())
+                .map(token -> device.reachable() ? token : token.outdated()));
   }
 
   /** Returns a sign whose detail is the end of the certificate of a node's console. */
@@ -88,13 +86,12 @@ record NodeSigns(Ring ring, HealthBoard board, Instant now) {
     return health
         .whyHalted(name)
         .map(why -> new Sign(name, Sign.HALTED, age, why))
-        .orElseGet(
-            () ->
-                new Sign(
-                    name,
-                    node.filter(Health.Node::reachable).isPresent() ? Sign.UP : Sign.DOWN,
-                    age,
-                    ""));
+        .orElseGet(() ->
+            new Sign(
+                name,
+                node.filter(Health.Node::reachable).isPresent() ? Sign.UP : Sign.DOWN,
+                age,
+                ""));
   }
 
   /**

@@ -54,11 +54,10 @@ public final class PolicyDetails {
     }
     for (JsonNode shown : tree.path("keys")) {
       ring.key(shown.path("name").asText())
-          .ifPresent(
-              key ->
-                  ((ObjectNode) shown)
-                      .putPOJO("quorums", quorums(key, ring))
-                      .putPOJO("settings", settings(key.name(), ring)));
+          .ifPresent(key ->
+              ((ObjectNode) shown)
+                  .putPOJO("quorums", quorums(key, ring))
+                  .putPOJO("settings", settings(key.name(), ring)));
     }
     return tree;
   }

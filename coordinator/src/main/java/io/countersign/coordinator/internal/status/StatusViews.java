@@ -146,11 +146,10 @@ public final class StatusViews {
   private StatusView.AgentView agent(Ring.Agent agent, Health health) {
     Optional<Health.Node> node = health.node(agent.node()).filter(Health.Node::reachable);
     Optional<String> entry =
-        node.flatMap(
-            n ->
-                n.state().agents().stream()
-                    .filter(a -> Health.nameIn(a).equals(agent.name()))
-                    .findFirst());
+        node.flatMap(n ->
+            n.state().agents().stream()
+                .filter(a -> Health.nameIn(a).equals(agent.name()))
+                .findFirst());
     Optional<String> halted = health.whyHalted(agent.node());
     boolean person = ring.policy().kind(agent.name()) == AgentKind.PERSON;
     Optional<Sign> kept = KeptCards.of(ring, health, agent);
@@ -199,14 +198,12 @@ public final class StatusViews {
     List<String> differing = new ArrayList<>();
     key.record()
         .devices()
-        .forEach(
-            d -> {
-              if (!health.couldUse(d.name(), share)
-                  || health.locks().isLost(d.name(), key.name())) {
-                boolean differs = health.device(d.name()).filter(this::hasOtherRecord).isPresent();
-                (differs ? differing : down).add(d.name());
-              }
-            });
+        .forEach(d -> {
+          if (!health.couldUse(d.name(), share) || health.locks().isLost(d.name(), key.name())) {
+            boolean differs = health.device(d.name()).filter(this::hasOtherRecord).isPresent();
+            (differs ? differing : down).add(d.name());
+          }
+        });
     int usable = key.n() - down.size() - differing.size();
     String text =
         key.deleted()

@@ -67,10 +67,8 @@ public final class Proposers {
     }
     List<String> unproven =
         others.stream()
-            .filter(
-                name ->
-                    former.contains(name)
-                        && signs.cards().apply(name) != SurvivalEvidence.Sign.SHOWN)
+            .filter(name ->
+                former.contains(name) && signs.cards().apply(name) != SurvivalEvidence.Sign.SHOWN)
             .toList();
     return others.size() - unproven.size() >= need || unproven.isEmpty()
         ? Optional.empty()

@@ -72,12 +72,11 @@ public final class Survival {
    */
   public static List<Risk> risks(Ring ring, Configuration after, SurvivalEvidence signs) {
     return stages(ring, after, signs).values().stream()
-        .flatMap(
-            stages ->
-                stages.stream()
-                    .flatMap(stage -> stage.risk().stream())
-                    .max(Comparator.comparing(Risk::certain))
-                    .stream())
+        .flatMap(stages ->
+            stages.stream()
+                .flatMap(stage -> stage.risk().stream())
+                .max(Comparator.comparing(Risk::certain))
+                .stream())
         .toList();
   }
 
@@ -91,11 +90,10 @@ public final class Survival {
       Ring ring, Configuration after, String key, SurvivalEvidence signs) {
     Survival stage = immediateStage(ring, after, key, signs);
     return stage.thinned.stream()
-        .filter(
-            device ->
-                stage.isLocked(device)
-                    && stage.couldServe(device)
-                    && !stage.hasQuorum(device, Sign.UNKNOWN))
+        .filter(device ->
+            stage.isLocked(device)
+                && stage.couldServe(device)
+                && !stage.hasQuorum(device, Sign.UNKNOWN))
         .toList();
   }
 
@@ -293,10 +291,9 @@ public final class Survival {
   private List<String> openers(String device) {
     Optional<LocksView.Share> lock = lock(device);
     return before.approvers(device).stream()
-        .filter(
-            name ->
-                lock.map(one -> one.agents().contains(name))
-                    .orElseGet(() -> !isLocked(device) || Keepers.card(ring, name).isPresent()))
+        .filter(name ->
+            lock.map(one -> one.agents().contains(name))
+                .orElseGet(() -> !isLocked(device) || Keepers.card(ring, name).isPresent()))
         .toList();
   }
 

@@ -64,17 +64,16 @@ public record SurvivalEvidence(
     Map<String, Report> devices = new HashMap<>();
     health
         .devices()
-        .forEach(
-            (name, device) -> {
-              DeviceProtocol.DeviceState state = device.state();
-              if (device.reachable() && !device.late() && state.ringHash().equals(ring.hash())) {
-                devices.put(
-                    name,
-                    new Report(
-                        state.keys(),
-                        state.alarms().stream().map(DeviceProtocol.AlarmCount::event).toList()));
-              }
-            });
+        .forEach((name, device) -> {
+          DeviceProtocol.DeviceState state = device.state();
+          if (device.reachable() && !device.late() && state.ringHash().equals(ring.hash())) {
+            devices.put(
+                name,
+                new Report(
+                    state.keys(),
+                    state.alarms().stream().map(DeviceProtocol.AlarmCount::event).toList()));
+          }
+        });
     return new SurvivalEvidence(devices, LockReports.view(ring, health), NONE.cards)
         .with(
             name ->

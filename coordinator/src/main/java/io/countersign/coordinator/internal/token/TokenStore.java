@@ -80,11 +80,10 @@ public final class TokenStore
   }
 
   public static Behavior<Message> create(Parts parts) {
-    return Behaviors.setup(
-        context -> {
-          var store = new TokenStore(parts, context);
-          return store.backlog.around(store);
-        });
+    return Behaviors.setup(context -> {
+      var store = new TokenStore(parts, context);
+      return store.backlog.around(store);
+    });
   }
 
   private static Optional<Backlog.Quota> quota(Message message) {
@@ -148,12 +147,10 @@ public final class TokenStore
     logging = false;
     return Effect()
         .persist(recorded.event())
-        .thenRun(
-            (AccessTokens after) -> {
-              parts.seen().accept(after);
-              answer(
-                  recorded.event() instanceof TokenEvent.Ended ? tokens : after, recorded.change());
-            });
+        .thenRun((AccessTokens after) -> {
+          parts.seen().accept(after);
+          answer(recorded.event() instanceof TokenEvent.Ended ? tokens : after, recorded.change());
+        });
   }
 
   /** Returns the event for a change. If there is none, replies to the caller at once. */

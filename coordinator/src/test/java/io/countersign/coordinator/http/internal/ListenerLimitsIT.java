@@ -139,13 +139,12 @@ class ListenerLimitsIT {
       assertThat(statuses(open)).containsExactly("200");
       // The selector frees the port a moment later.
       assertThatIOException()
-          .isThrownBy(
-              () -> {
-                for (int tries = 0; tries < 2_000; tries++) {
-                  ending.send(LOCAL, "").close();
-                  LockSupport.parkNanos(10_000_000);
-                }
-              });
+          .isThrownBy(() -> {
+            for (int tries = 0; tries < 2_000; tries++) {
+              ending.send(LOCAL, "").close();
+              LockSupport.parkNanos(10_000_000);
+            }
+          });
     }
   }
 

@@ -73,12 +73,11 @@ class AuditEntriesTest {
 
     assertThat(records(plan))
         .singleElement()
-        .satisfies(
-            entry -> {
-              assertThat(entry.kind()).isEqualTo("attempt-planned");
-              assertThat(entry.body()).containsEntry("devices", List.of("device-3", "device-1"));
-              assertThat(entry.body()).containsEntry("attempt", 2L).containsEntry("mode", "serial");
-            });
+        .satisfies(entry -> {
+          assertThat(entry.kind()).isEqualTo("attempt-planned");
+          assertThat(entry.body()).containsEntry("devices", List.of("device-3", "device-1"));
+          assertThat(entry.body()).containsEntry("attempt", 2L).containsEntry("mode", "serial");
+        });
   }
 
   @Test

@@ -126,27 +126,25 @@ class EventSerializerIT {
     assertThat(frozen.keySet())
         .isEqualTo(SAMPLES.keySet())
         .isEqualTo(EventSerializer.TYPES.keySet());
-    frozen.forEach(
-        (manifest, hex) ->
-            assertThat(serializer.fromBinary(Octets.ofHex(hex).toByteArray(), manifest))
-                .as(manifest)
-                .isEqualTo(SAMPLES.get(manifest)));
+    frozen.forEach((manifest, hex) ->
+        assertThat(serializer.fromBinary(Octets.ofHex(hex).toByteArray(), manifest))
+            .as(manifest)
+            .isEqualTo(SAMPLES.get(manifest)));
   }
 
   @Test
   void writesTheFrozenSamples() throws IOException {
     Map<String, String> frozen = frozen();
 
-    SAMPLES.forEach(
-        (manifest, event) -> {
-          if (MIGRATED.contains(manifest)) {
-            return;
-          }
-          assertThat(serializer.manifest(event)).isEqualTo(manifest);
-          assertThat(Octets.of(serializer.toBinary(event)).hex())
-              .as(manifest)
-              .isEqualTo(frozen.get(manifest));
-        });
+    SAMPLES.forEach((manifest, event) -> {
+      if (MIGRATED.contains(manifest)) {
+        return;
+      }
+      assertThat(serializer.manifest(event)).isEqualTo(manifest);
+      assertThat(Octets.of(serializer.toBinary(event)).hex())
+          .as(manifest)
+          .isEqualTo(frozen.get(manifest));
+    });
   }
 
   /** Journals written before texts of others were bounded hold them at full length. */

@@ -308,21 +308,17 @@ class PauseRelayTest {
   @Test
   void oneCardCannotFillTheJournal() {
     PauseDecisions decide = new PauseDecisions(relay);
-    assertThatThrownBy(
-            () ->
-                IntStream.range(0, SignedPause.MAX_PER_CARD)
-                    .forEach(i -> store(decide.pause("cy", pauses.ofKey("cy").text()))))
+    assertThatThrownBy(() ->
+            IntStream.range(0, SignedPause.MAX_PER_CARD)
+                .forEach(i -> store(decide.pause("cy", pauses.ofKey("cy").text()))))
         .hasMessageStartingWith("quota:pauses");
-    assertThatThrownBy(
-            () ->
-                IntStream.range(0, 9)
-                    .forEach(
-                        i ->
-                            store(
-                                decide.resume(
-                                    "cy",
-                                    pauses.resume(
-                                        "cy", pause, List.of("%064x".formatted(i)), List.of())))))
+    assertThatThrownBy(() ->
+            IntStream.range(0, 9)
+                .forEach(i ->
+                    store(
+                        decide.resume(
+                            "cy",
+                            pauses.resume("cy", pause, List.of("%064x".formatted(i)), List.of())))))
         .hasMessageStartingWith("quota:pauses");
 
     resume("ada");

@@ -73,12 +73,11 @@ class CoordinatorGroupIT {
   }
 
   private Node handOver(Node serving) throws IOException {
-    all.await(
-        () -> {
-          all.other(serving).group.setWilling(true);
-          serving.group.releaseLease();
-          return all.other(serving).group.takeLease();
-        });
+    all.await(() -> {
+      all.other(serving).group.setWilling(true);
+      serving.group.releaseLease();
+      return all.other(serving).group.takeLease();
+    });
     return all.other(serving);
   }
 
@@ -213,13 +212,12 @@ class CoordinatorGroupIT {
       serving.write(largeFrame(request, 3_000_000));
     }
     Path log = openSegment(serving).getParent();
-    all.await(
-        () -> {
-          for (int renewal = 0; renewal < 100; renewal++) {
-            assertThat(serving.group.renewLease()).isTrue();
-          }
-          return FileTrees.names(log).stream().noneMatch(name -> name.matches("log_\\d+-\\d+"));
-        });
+    all.await(() -> {
+      for (int renewal = 0; renewal < 100; renewal++) {
+        assertThat(serving.group.renewLease()).isTrue();
+      }
+      return FileTrees.names(log).stream().noneMatch(name -> name.matches("log_\\d+-\\d+"));
+    });
   }
 
   /** Such a leader can commit nothing before the copy has arrived, and steps down meanwhile. */
@@ -276,12 +274,11 @@ class CoordinatorGroupIT {
     Node heir = all.other(wrong);
     wrong.group.releaseLease();
 
-    all.await(
-        () -> {
-          wrong.group.setWilling(true);
-          heir.group.setWilling(true);
-          return heir.group.takeLease();
-        });
+    all.await(() -> {
+      wrong.group.setWilling(true);
+      heir.group.setWilling(true);
+      return heir.group.takeLease();
+    });
 
     assertThat(wrong.group.clockAhead()).isBetween(Duration.ofMinutes(59), Duration.ofMinutes(61));
     assertThat(heir.group.clockAhead().abs()).isLessThan(Duration.ofMinutes(1));

@@ -45,12 +45,11 @@ class MembershipTest {
     Map<String, MemberStatus> all =
         Map.of("ams", outside(ams), "fra", outside(fra), "par", outside(par));
     return ALL.stream()
-        .filter(
-            name -> {
-              Map<String, MemberStatus> peers = new HashMap<>(all);
-              return membership(name, ALL, peers.remove(name), peers).next(-1, true)
-                  instanceof Membership.Found;
-            })
+        .filter(name -> {
+          Map<String, MemberStatus> peers = new HashMap<>(all);
+          return membership(name, ALL, peers.remove(name), peers).next(-1, true)
+              instanceof Membership.Found;
+        })
         .toList();
   }
 

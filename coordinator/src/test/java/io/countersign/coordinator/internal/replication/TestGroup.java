@@ -215,30 +215,28 @@ final class TestGroup implements AutoCloseable {
   }
 
   void awaitVoters() throws IOException {
-    await(
-        () -> {
-          List<String> ids = nodes.stream().map(Node::id).sorted().toList();
-          return nodes.stream()
-              .map(node -> node.group.status())
-              .allMatch(one -> one.stage() == Stage.VOTER && one.voters().ids().equals(ids));
-        });
+    await(() -> {
+      List<String> ids = nodes.stream().map(Node::id).sorted().toList();
+      return nodes.stream()
+          .map(node -> node.group.status())
+          .allMatch(one -> one.stage() == Stage.VOTER && one.voters().ids().equals(ids));
+    });
   }
 
   /** Polls as the nodes' elections do, until one has the lease. */
   Node serving() throws IOException {
     List<Node> holders = new ArrayList<>();
-    await(
-        () -> {
-          for (Node node : nodes) {
-            if (node.group != null && !node.cut) {
-              node.group.setWilling(true);
-              if (node.group.renewLease() || node.group.takeLease()) {
-                holders.add(node);
-              }
-            }
+    await(() -> {
+      for (Node node : nodes) {
+        if (node.group != null && !node.cut) {
+          node.group.setWilling(true);
+          if (node.group.renewLease() || node.group.takeLease()) {
+            holders.add(node);
           }
-          return !holders.isEmpty();
-        });
+        }
+      }
+      return !holders.isEmpty();
+    });
     return holders.get(0);
   }
 
@@ -263,11 +261,8 @@ final class TestGroup implements AutoCloseable {
     throw new AssertionError(
         "it never happened: "
             + nodes.stream()
-                .map(
-                    node ->
-                        node.group == null
-                            ? "off"
-                            : node.group.status() + " " + node.group.failure())
+                .map(node ->
+                    node.group == null ? "off" : node.group.status() + " " + node.group.failure())
                 .toList());
   }
 

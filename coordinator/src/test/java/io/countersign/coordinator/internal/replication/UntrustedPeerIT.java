@@ -231,10 +231,9 @@ class UntrustedPeerIT {
   void aCopyHasNoFileButArchives() {
     for (String path :
         List.of("../keys/identity.pem", "raft/member.json", "/etc/x", "ca-archive/../a")) {
-      assertThatThrownBy(
-              () ->
-                  member.replica.read(
-                      Change.encode(List.of(new Change.ArchivePart(path, new byte[1])))))
+      assertThatThrownBy(() ->
+              member.replica.read(
+                  Change.encode(List.of(new Change.ArchivePart(path, new byte[1])))))
           .hasMessageContaining("no archive");
     }
   }

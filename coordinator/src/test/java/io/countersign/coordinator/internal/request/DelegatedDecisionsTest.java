@@ -198,14 +198,13 @@ class DelegatedDecisionsTest {
         .last
         .quorumView()
         .chainsOf(agent, via.equals(Via.NONE))
-        .forEach(
-            (device, chain) -> {
-              String after =
-                  chain.isEmpty() || !ring.settings(TestRing.MAIN).chained()
-                      ? ""
-                      : SignedApproval.again(chain.get(chain.size() - 1)).link();
-              approvals.add(delegation.approve(agent, device, request(), after, via).jws().text());
-            });
+        .forEach((device, chain) -> {
+          String after =
+              chain.isEmpty() || !ring.settings(TestRing.MAIN).chained()
+                  ? ""
+                  : SignedApproval.again(chain.get(chain.size() - 1)).link();
+          approvals.add(delegation.approve(agent, device, request(), after, via).jws().text());
+        });
     return decide(agent, Approval.TYPE, approvals.toString());
   }
 

@@ -131,11 +131,10 @@ class MandatesTest {
 
     assertThat(blocked.oldestOfEachKey())
         .singleElement()
-        .satisfies(
-            request -> {
-              assertThat(request.since()).isEqualTo(100);
-              assertThat(request.missing()).contains("down: device-1");
-            });
+        .satisfies(request -> {
+          assertThat(request.since()).isEqualTo(100);
+          assertThat(request.missing()).contains("down: device-1");
+        });
 
     parent.agree(3);
     use.feed(new RequestInput.MandateSeen(parent.stored));

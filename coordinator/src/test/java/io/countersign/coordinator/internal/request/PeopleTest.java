@@ -455,10 +455,9 @@ class PeopleTest {
     people.take(
         ring,
         RingChange.of(ring)
-            .custody(
-                all ->
-                    all.withUnlock(TestRing.MAIN, Custody.Storage.REQUEST)
-                        .withUnlock(RingRecord.SWA, Custody.Storage.REQUEST)));
+            .custody(all ->
+                all.withUnlock(TestRing.MAIN, Custody.Storage.REQUEST)
+                    .withUnlock(RingRecord.SWA, Custody.Storage.REQUEST)));
     people.upgrade(ring, 6);
     reportBoth(LockState.LOCKED, LockState.LOCKED);
     Jws.Unsigned record = TestPeople.draft(ring, RingChange.of(ring).refresh(TestRing.MAIN));
@@ -478,16 +477,15 @@ class PeopleTest {
   private void reportBoth(String admin, String main) {
     List<LockState> locks =
         Map.of(RingRecord.SWA, admin, TestRing.MAIN, main).entrySet().stream()
-            .map(
-                one ->
-                    new LockState(
-                        one.getKey(),
-                        one.getValue(),
-                        2,
-                        List.of("ada", "bo", "cy"),
-                        Octets.ofHex("01"),
-                        "offer",
-                        ""))
+            .map(one ->
+                new LockState(
+                    one.getKey(),
+                    one.getValue(),
+                    2,
+                    List.of("ada", "bo", "cy"),
+                    Octets.ofHex("01"),
+                    "offer",
+                    ""))
             .toList();
     ALL.forEach(
         device -> bench.locks = bench.locks.with(device, new DeviceProtocol.Locks(locks), ring));
@@ -497,12 +495,11 @@ class PeopleTest {
   /** Returns the number of approvals in each unlock message of the last step. */
   private List<Integer> sentApprovals() {
     return bench.last.effects().stream()
-        .flatMap(
-            effect ->
-                effect instanceof RequestEffect.ToDevice sent
-                        && sent.message() instanceof DeviceProtocol.Unlock unlock
-                    ? Stream.of(unlock.approvals().size())
-                    : Stream.<Integer>empty())
+        .flatMap(effect ->
+            effect instanceof RequestEffect.ToDevice sent
+                    && sent.message() instanceof DeviceProtocol.Unlock unlock
+                ? Stream.of(unlock.approvals().size())
+                : Stream.<Integer>empty())
         .toList();
   }
 
@@ -555,9 +552,8 @@ class PeopleTest {
     var lock =
         new LockState(
             TestRing.MAIN, state, 2, List.of("ada", "bo", "cy"), Octets.ofHex(offerId), offer, "");
-    ALL.forEach(
-        device ->
-            bench.locks = bench.locks.with(device, new DeviceProtocol.Locks(List.of(lock)), ring));
+    ALL.forEach(device ->
+        bench.locks = bench.locks.with(device, new DeviceProtocol.Locks(List.of(lock)), ring));
     bench.tick(Duration.ZERO);
   }
 
@@ -618,9 +614,8 @@ class PeopleTest {
   private List<AgentProtocol.AskChainedApproval> chainedAsks() {
     return bench.last.effects().stream()
         .filter(RequestEffect.ToAgents.class::isInstance)
-        .map(
-            effect ->
-                (AgentProtocol.AskChainedApproval) ((RequestEffect.ToAgents) effect).message())
+        .map(effect ->
+            (AgentProtocol.AskChainedApproval) ((RequestEffect.ToAgents) effect).message())
         .toList();
   }
 

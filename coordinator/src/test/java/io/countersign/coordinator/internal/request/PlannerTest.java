@@ -45,9 +45,8 @@ class PlannerTest {
   @Test
   void avoidsDevicesThatFailedOrAreLateOrLoaded() {
     Planner planner =
-        planner(
-            c ->
-                c.index() == 2 ? changed(c, true, false, 1, 0) : loaded(c, c.index() == 4 ? 9 : 0));
+        planner(c ->
+            c.index() == 2 ? changed(c, true, false, 1, 0) : loaded(c, c.index() == 4 ? 9 : 0));
 
     assertThat(planner.choose(FAMILY, 0, Set.of()).orElseThrow().signers())
         .containsExactly(1, 3, 5);
@@ -65,21 +64,20 @@ class PlannerTest {
    * Returns a planner whose devices each lack one approval, with loads that rise by {@code more}.
    */
   private static Planner unapproved(int more) {
-    return planner(
-        c ->
-            new Candidate(
-                c.index(),
-                c.name(),
-                true,
-                false,
-                false,
-                false,
-                5 + more * c.index(),
-                0,
-                0,
-                1,
-                List.of(c.name() + "-1"),
-                List.of()));
+    return planner(c ->
+        new Candidate(
+            c.index(),
+            c.name(),
+            true,
+            false,
+            false,
+            false,
+            5 + more * c.index(),
+            0,
+            0,
+            1,
+            List.of(c.name() + "-1"),
+            List.of()));
   }
 
   @Test
@@ -115,16 +113,15 @@ class PlannerTest {
   @Test
   void namesPeopleWhoAreNeeded() {
     Planner planner =
-        planner(
-            c ->
-                c.index() == 1
-                    ? people(c, 2, 2, List.of(), List.of())
-                    : people(
-                        c,
-                        c.index() == 2 ? 1 : 0,
-                        2,
-                        List.of("a" + c.index(), "b" + c.index()),
-                        List.of()));
+        planner(c ->
+            c.index() == 1
+                ? people(c, 2, 2, List.of(), List.of())
+                : people(
+                    c,
+                    c.index() == 2 ? 1 : 0,
+                    2,
+                    List.of("a" + c.index(), "b" + c.index()),
+                    List.of()));
 
     RequestView.People people = planner.people("people", List.of(), List.of());
 

@@ -464,11 +464,10 @@ class RequestCoreTest {
 
       assertThat(bench.questions().names()).containsExactly("device-1", "device-2");
       assertThat(bench.questions().values())
-          .allSatisfy(
-              m ->
-                  assertThat(((DeviceProtocol.SignPartially) m).votes())
-                      .extracting(DeviceProtocol.Vote::device)
-                      .containsExactly(1, 2));
+          .allSatisfy(m ->
+              assertThat(((DeviceProtocol.SignPartially) m).votes())
+                  .extracting(DeviceProtocol.Vote::device)
+                  .containsExactly(1, 2));
     }
 
     @Test
@@ -854,10 +853,8 @@ class RequestCoreTest {
 
       assertThat(bench.last.effects())
           .singleElement()
-          .satisfies(
-              e ->
-                  assertThat(((RequestEffect.Compute) e).job())
-                      .isInstanceOf(CombineJob.Combine.class));
+          .satisfies(e ->
+              assertThat(((RequestEffect.Compute) e).job()).isInstanceOf(CombineJob.Combine.class));
     }
 
     @Test
@@ -1164,13 +1161,12 @@ class RequestCoreTest {
 
       assertThat(bench.view().state()).isEqualTo("refused");
       assertThat(bench.view().reason()).isEqualTo(RequestCore.CANCELLED);
-      asked.forEachName(
-          device ->
-              assertThat(bench.answer(device, bench.devices.get(device).answer(asked.get(device))))
-                  .as("what %s answers afterwards", device)
-                  .satisfies(
-                      step -> assertThat(step.events()).isEmpty(),
-                      step -> assertThat(step.effects()).isEmpty()));
+      asked.forEachName(device ->
+          assertThat(bench.answer(device, bench.devices.get(device).answer(asked.get(device))))
+              .as("what %s answers afterwards", device)
+              .satisfies(
+                  step -> assertThat(step.events()).isEmpty(),
+                  step -> assertThat(step.effects()).isEmpty()));
     }
 
     @Test
@@ -1261,10 +1257,8 @@ class RequestCoreTest {
       byte[] altered = bench.stored.signature().orElseThrow().toByteArray();
       altered[altered.length - 1] ^= 1;
 
-      assertThatThrownBy(
-              () ->
-                  Releases.verify(
-                      resolved.key(), resolved.request(), Octets.of(altered), NO_EVIDENCE))
+      assertThatThrownBy(() ->
+              Releases.verify(resolved.key(), resolved.request(), Octets.of(altered), NO_EVIDENCE))
           .isInstanceOf(IllegalStateException.class);
     }
 

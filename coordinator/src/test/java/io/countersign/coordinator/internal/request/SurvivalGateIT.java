@@ -64,20 +64,19 @@ class SurvivalGateIT {
     staff(shape);
     Set<Boolean> outcomes = new HashSet<>();
     removals()
-        .forEach(
-            (command, change) -> {
-              Configuration after = change.configuration(Instant.now());
-              Asked asked = ask(change, "");
-              for (Mishap mishap : mishaps()) {
-                RequestBench bench =
-                    submit(asked, mishap, asked.approvals().keySet().toArray(String[]::new));
-                boolean survives = signs(after, "swa", mishap) && signs(after, "main", mishap);
-                assertThat(bench.attempts() > 0)
-                    .as("%s after %s: %s", command, mishap, missing(bench))
-                    .isEqualTo(survives);
-                outcomes.add(survives);
-              }
-            });
+        .forEach((command, change) -> {
+          Configuration after = change.configuration(Instant.now());
+          Asked asked = ask(change, "");
+          for (Mishap mishap : mishaps()) {
+            RequestBench bench =
+                submit(asked, mishap, asked.approvals().keySet().toArray(String[]::new));
+            boolean survives = signs(after, "swa", mishap) && signs(after, "main", mishap);
+            assertThat(bench.attempts() > 0)
+                .as("%s after %s: %s", command, mishap, missing(bench))
+                .isEqualTo(survives);
+            outcomes.add(survives);
+          }
+        });
     assertThat(outcomes).hasSize(2);
   }
 
@@ -190,18 +189,15 @@ class SurvivalGateIT {
     people.take(
         ring,
         change()
-            .policy(
-                policy ->
-                    policy.with(new AccessPolicy.Key("main", all, false, false, false, false))));
+            .policy(policy ->
+                policy.with(new AccessPolicy.Key("main", all, false, false, false, false))));
 
     for (RingChange change :
         List.of(
             change().custody(custody -> custody.withUnlock("main", Custody.Storage.REQUEST)),
             change()
-                .policy(
-                    policy ->
-                        policy.with(
-                            new AccessPolicy.Key("main", all, false, false, false, true))))) {
+                .policy(policy ->
+                    policy.with(new AccessPolicy.Key("main", all, false, false, false, true))))) {
       assertThat(missing(submit(ask(change, ""), Mishap.NONE, "ada", "bo")))
           .contains("key main could be lost", "missing from cy;");
     }
@@ -249,10 +245,8 @@ class SurvivalGateIT {
     people.upgrade(ring);
     RingChange withoutRight =
         change()
-            .policy(
-                policy ->
-                    policy.with(
-                        new AccessPolicy.Requester(TestRing.REQUESTER, "", List.of("main"))));
+            .policy(policy ->
+                policy.with(new AccessPolicy.Requester(TestRing.REQUESTER, "", List.of("main"))));
 
     for (RingChange change : List.of(change().revoke(TestRing.REQUESTER), withoutRight)) {
       RequestBench bench = byMachines(ask(change, ""));
@@ -282,10 +276,9 @@ class SurvivalGateIT {
     RingChange change =
         shape.equals("sites") ? people.handOver(ring) : people.handOver(ring, "ada", "bo", "cy");
     if (shape.equals("sites")) {
-      DEVICES.forEach(
-          device ->
-              List.of("a-", "b-", "c-")
-                  .forEach(one -> people.add(change, one + device, List.of(device))));
+      DEVICES.forEach(device ->
+          List.of("a-", "b-", "c-")
+              .forEach(one -> people.add(change, one + device, List.of(device))));
     }
     people.take(ring, change);
     if (!shape.equals("shared")) {
@@ -325,12 +318,11 @@ class SurvivalGateIT {
     all.put("member rights", rights);
     RingChange removal = change();
     ring.keys()
-        .forEach(
-            key ->
-                removal.reshare(
-                    key.name(),
-                    2,
-                    ReshareOrder.holders(ring.configuration(), key.record()).subList(1, 3)));
+        .forEach(key ->
+            removal.reshare(
+                key.name(),
+                2,
+                ReshareOrder.holders(ring.configuration(), key.record()).subList(1, 3)));
     all.put("device remove --revoke-now", removal.retire("device-1"));
     return all;
   }
@@ -348,17 +340,15 @@ class SurvivalGateIT {
             .map(RingRecord.PartyEntry::name)
             .filter(
                 device -> !device.equals(mishap.party()) || (mishap.oldCopy() && key.equals("swa")))
-            .filter(
-                device ->
-                    after.record().agents().stream()
-                            .filter(
-                                card ->
-                                    !card.revoked()
-                                        && card.device().equals(device)
-                                        && card.keys().contains(key))
-                            .filter(works)
-                            .count()
-                        >= 2)
+            .filter(device ->
+                after.record().agents().stream()
+                        .filter(card ->
+                            !card.revoked()
+                                && card.device().equals(device)
+                                && card.keys().contains(key))
+                        .filter(works)
+                        .count()
+                    >= 2)
             .count()
         >= 2;
   }

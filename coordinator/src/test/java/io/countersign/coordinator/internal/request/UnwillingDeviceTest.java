@@ -22,9 +22,8 @@ class UnwillingDeviceTest {
 
     bench.play(
         TEN_SECONDS,
-        bench.honestBut(
-            (device, question) ->
-                device.equals("device-1") ? refused(device, question, used()) : Optional.empty()));
+        bench.honestBut((device, question) ->
+            device.equals("device-1") ? refused(device, question, used()) : Optional.empty()));
 
     assertThat(bench.view().state()).isEqualTo("signed");
     assertThat(bench.view().signers()).doesNotContain("device-1");
@@ -36,11 +35,10 @@ class UnwillingDeviceTest {
   void getsPastNumbersThatAnotherCoordinatorUsedUp() {
     bench.play(
         TEN_SECONDS,
-        bench.honestBut(
-            (device, question) ->
-                question instanceof DeviceProtocol.Prepare p && p.plan().attempt() <= 64
-                    ? refused(device, question, used())
-                    : Optional.empty()));
+        bench.honestBut((device, question) ->
+            question instanceof DeviceProtocol.Prepare p && p.plan().attempt() <= 64
+                ? refused(device, question, used())
+                : Optional.empty()));
 
     assertThat(bench.view().state()).isEqualTo("signed");
     assertThat(bench.attempts()).isLessThanOrEqualTo(6);
@@ -53,11 +51,10 @@ class UnwillingDeviceTest {
 
     bench.play(
         Duration.ofMinutes(30),
-        bench.honestBut(
-            (device, question) ->
-                device.equals("device-1")
-                    ? refused(device, question, Refusal.busy("later", 30_000))
-                    : Optional.empty()));
+        bench.honestBut((device, question) ->
+            device.equals("device-1")
+                ? refused(device, question, Refusal.busy("later", 30_000))
+                : Optional.empty()));
 
     assertThat(bench.view().state()).isEqualTo("signed");
     assertThat(bench.view().signers()).doesNotContain("device-1");
@@ -71,11 +68,10 @@ class UnwillingDeviceTest {
 
     bench.play(
         Duration.ofMinutes(30),
-        bench.honestBut(
-            (device, question) ->
-                device.equals("device-1") && question instanceof DeviceProtocol.SignPartially
-                    ? refused(device, question, Refusal.busy("later", 30_000))
-                    : Optional.empty()));
+        bench.honestBut((device, question) ->
+            device.equals("device-1") && question instanceof DeviceProtocol.SignPartially
+                ? refused(device, question, Refusal.busy("later", 30_000))
+                : Optional.empty()));
 
     assertThat(bench.view().state()).isEqualTo("signed");
     assertThat(Duration.between(begun, bench.now)).isLessThan(TEN_SECONDS);
@@ -85,12 +81,10 @@ class UnwillingDeviceTest {
   void signsAfterSeventyAttemptsThatCameToNothing() {
     bench.play(
         Duration.ofMinutes(59),
-        bench.honestBut(
-            (device, question) ->
-                bench.attempts() <= 70
-                    ? refused(
-                        device, question, Refusal.of(Refusal.Code.NOT_READY, "share", "not yet"))
-                    : Optional.empty()));
+        bench.honestBut((device, question) ->
+            bench.attempts() <= 70
+                ? refused(device, question, Refusal.of(Refusal.Code.NOT_READY, "share", "not yet"))
+                : Optional.empty()));
 
     assertThat(bench.view().state()).isEqualTo("signed");
     assertThat(bench.attempts()).isEqualTo(71);

@@ -22,13 +22,12 @@ class IssuerWatchTest {
 
   @BeforeEach
   void connect() {
-    watch.use(
-        issuer -> {
-          if (published.isEmpty()) {
-            throw new IOException("it cannot be reached");
-          }
-          return published;
-        });
+    watch.use(issuer -> {
+      if (published.isEmpty()) {
+        throw new IOException("it cannot be reached");
+      }
+      return published;
+    });
   }
 
   private List<String> found() {

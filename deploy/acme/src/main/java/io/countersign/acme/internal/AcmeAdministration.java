@@ -103,11 +103,10 @@ public final class AcmeAdministration {
           others.add(name);
         }
       }
-      others.forEach(
-          name ->
-              listener.progress(
-                  "warning: the account also has unexpired certificates of key %s: repeat this with --key %s"
-                      .formatted(name, name)));
+      others.forEach(name ->
+          listener.progress(
+              "warning: the account also has unexpired certificates of key %s: repeat this with --key %s"
+                  .formatted(name, name)));
       return serials;
     }
   }

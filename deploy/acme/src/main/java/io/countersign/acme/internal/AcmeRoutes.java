@@ -230,10 +230,9 @@ final class AcmeRoutes {
     }
     return accounts
         .find(next)
-        .map(
-            other ->
-                problem(new AcmeException(409, "malformed", "the new key has an account already"))
-                    .with("Location", resources.accountUrl(other.id())))
+        .map(other ->
+            problem(new AcmeException(409, "malformed", "the new key has an account already"))
+                .with("Location", resources.accountUrl(other.id())))
         .orElseGet(() -> account(200, accounts.changeKey(account, next)));
   }
 

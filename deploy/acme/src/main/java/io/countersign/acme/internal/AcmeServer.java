@@ -100,12 +100,11 @@ public final class AcmeServer implements AutoCloseable {
   static AcmeTerms terms(RingAccess access, String key) throws IOException, InterruptedException {
     access.refresh();
     return AcmeTerms.of(access.ring(), key)
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    Reason.LOCAL,
-                    "the ring has no ACME key '%s': see docs/sign/acme.md, or try 'countersign up --acme'"
-                        .formatted(Name.printable(key))));
+        .orElseThrow(() ->
+            new AdminException(
+                Reason.LOCAL,
+                "the ring has no ACME key '%s': see docs/sign/acme.md, or try 'countersign up --acme'"
+                    .formatted(Name.printable(key))));
   }
 
   private void start(RingFolder ring, Settings settings, Listener listener)
@@ -160,15 +159,14 @@ public final class AcmeServer implements AutoCloseable {
     Optional<OwnCertificate> certificate =
         settings
             .ownChallenge()
-            .map(
-                address ->
-                    new OwnCertificate(
-                        folder.path().resolve("own-tls.pem"),
-                        URI.create(base).getHost(),
-                        OwnCertificate.at(address, clock),
-                        routes.orders(),
-                        issuing,
-                        clock));
+            .map(address ->
+                new OwnCertificate(
+                    folder.path().resolve("own-tls.pem"),
+                    URI.create(base).getHost(),
+                    OwnCertificate.at(address, clock),
+                    routes.orders(),
+                    issuing,
+                    clock));
     WebCertificate tls = tls(settings, certificate, clock, listener);
     parts.add(
         WebServer.protocol(
@@ -179,10 +177,9 @@ public final class AcmeServer implements AutoCloseable {
           "key %s replaces key %s. The accounts and bindings of %s stay"
               .formatted(key, folder.key(), folder.path()));
     }
-    certificate.ifPresent(
-        one ->
-            parts.repeat(
-                "renewing its own certificate", UPKEEP, RENEWAL_RETRY, metrics, one::renewIfDue));
+    certificate.ifPresent(one ->
+        parts.repeat(
+            "renewing its own certificate", UPKEEP, RENEWAL_RETRY, metrics, one::renewIfDue));
     parts.repeat("reading compromised keys", UPKEEP, metrics, routes.compromised()::catchUp);
     Retention retention = new Retention(storage, folder.archive());
     parts.repeat(

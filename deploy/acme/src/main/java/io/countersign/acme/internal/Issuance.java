@@ -92,11 +92,10 @@ final class Issuance {
     AcmeProfile.Form form =
         earlier
             .map(Draft::form)
-            .orElseGet(
-                () ->
-                    terms.signsOcsp() && takeOcspPlace(order.fixed())
-                        ? AcmeProfile.Form.AS_REQUESTED
-                        : AcmeProfile.Form.CRL_ONLY);
+            .orElseGet(() ->
+                terms.signsOcsp() && takeOcspPlace(order.fixed())
+                    ? AcmeProfile.Form.AS_REQUESTED
+                    : AcmeProfile.Form.CRL_ONLY);
     ValidatorQuestion.Finalize plain = question(account, order);
     ValidatorQuestion.Clearance asked =
         form == AcmeProfile.Form.FIRST_NAME ? plain : plain.as(form);

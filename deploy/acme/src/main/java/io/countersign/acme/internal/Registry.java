@@ -93,10 +93,9 @@ record Registry(Storage storage, TraceArchive archive, Clock clock) {
     long now = clock.instant().getEpochSecond();
     return Order.all(storage)
         .filter(order -> order.fixed().notAfter() >= now)
-        .filter(
-            order ->
-                order.certificate().length() > 0
-                    || Issuance.Draft.in(storage).find(order.id()).isPresent());
+        .filter(order ->
+            order.certificate().length() > 0
+                || Issuance.Draft.in(storage).find(order.id()).isPresent());
   }
 
   /** Returns the traces of these accounts, and of the accounts that these bindings have made. */
@@ -149,72 +148,66 @@ record Registry(Storage storage, TraceArchive archive, Clock clock) {
         Account.in(storage).list("").map(account -> holder(account, registrations)).toList();
     Set<String> named =
         holders.stream()
-            .filter(
-                one ->
-                    wanted.equals(one.id())
-                        || wanted.equals(one.binding())
-                        || has(one.label(), wanted)
-                        || one.contact().stream().anyMatch(contact -> has(contact, wanted)))
+            .filter(one ->
+                wanted.equals(one.id())
+                    || wanted.equals(one.binding())
+                    || has(one.label(), wanted)
+                    || one.contact().stream().anyMatch(contact -> has(contact, wanted)))
             .map(AccountReport.Holder::id)
             .collect(Collectors.toSet());
     Map<String, Integer> counts = new HashMap<>();
     List<Trace> traces = new ArrayList<>(traceOf(wanted).stream().toList());
     current()
-        .forEach(
-            order -> {
-              counts.merge(order.account(), 1, Integer::sum);
-              if (!wanted.isEmpty()
-                  && (named.contains(order.account()) || isFor(order.fixed(), wanted))) {
-                traces.add(Trace.of(order));
-              }
-            });
+        .forEach(order -> {
+          counts.merge(order.account(), 1, Integer::sum);
+          if (!wanted.isEmpty()
+              && (named.contains(order.account()) || isFor(order.fixed(), wanted))) {
+            traces.add(Trace.of(order));
+          }
+        });
     List<AccountReport.Issued> certificates =
         traces.stream()
             .distinct()
             .sorted(Comparator.comparing(Trace::notAfter))
-            .map(
-                one ->
-                    new AccountReport.Issued(
-                        one.serial(),
-                        one.account(),
-                        keyName.apply(one.key()),
-                        Instant.ofEpochSecond(one.notAfter()).toString(),
-                        one.names()))
+            .map(one ->
+                new AccountReport.Issued(
+                    one.serial(),
+                    one.account(),
+                    keyName.apply(one.key()),
+                    Instant.ofEpochSecond(one.notAfter()).toString(),
+                    one.names()))
             .toList();
     Set<String> owners =
         certificates.stream().map(AccountReport.Issued::account).collect(Collectors.toSet());
     List<AccountReport.Holder> accounts =
         holders.stream()
             .filter(one -> named.contains(one.id()) || owners.contains(one.id()))
-            .map(
-                one ->
-                    new AccountReport.Holder(
-                        one.id(),
-                        one.status(),
-                        one.label(),
-                        one.binding(),
-                        one.contact(),
-                        counts.getOrDefault(one.id(), 0),
-                        one.limits()))
+            .map(one ->
+                new AccountReport.Holder(
+                    one.id(),
+                    one.status(),
+                    one.label(),
+                    one.binding(),
+                    one.contact(),
+                    counts.getOrDefault(one.id(), 0),
+                    one.limits()))
             .toList();
     Set<String> used =
         accounts.stream().map(AccountReport.Holder::binding).collect(Collectors.toSet());
     return new AccountReport(
         registrations.values().stream()
-            .filter(
-                one ->
-                    used.contains(one.id())
-                        || wanted.equals(one.id())
-                        || has(one.allowance().label(), wanted))
-            .map(
-                one ->
-                    new AccountReport.Binding(
-                        one.id(),
-                        one.status(clock.instant()),
-                        Bindings.expiry(one.id()).toString(),
-                        one.uses(),
-                        one.accounts().size(),
-                        one.allowance()))
+            .filter(one ->
+                used.contains(one.id())
+                    || wanted.equals(one.id())
+                    || has(one.allowance().label(), wanted))
+            .map(one ->
+                new AccountReport.Binding(
+                    one.id(),
+                    one.status(clock.instant()),
+                    Bindings.expiry(one.id()).toString(),
+                    one.uses(),
+                    one.accounts().size(),
+                    one.allowance()))
             .toList(),
         accounts,
         certificates);

@@ -45,11 +45,10 @@ final class Retention {
     List<Order> ended =
         Order.in(storage)
             .list(part)
-            .filter(
-                order ->
-                    order.fixed().expires().isBefore(before)
-                        && (order.certificate().length() == 0
-                            || order.fixed().notAfter() < before.getEpochSecond()))
+            .filter(order ->
+                order.fixed().expires().isBefore(before)
+                    && (order.certificate().length() == 0
+                        || order.fixed().notAfter() < before.getEpochSecond()))
             .toList();
     archive.add(ended.stream().filter(Order::wasFinalized).map(Trace::of).toList(), now);
     for (Order order : ended) {

@@ -51,10 +51,9 @@ record Revocations(
         certificate ->
             orders
                 .find(certificate.getSerialNumber().toString(16))
-                .filter(
-                    order ->
-                        order.account().equals(account.id())
-                            || authorized(account).containsAll(order.fixed().names()))
+                .filter(order ->
+                    order.account().equals(account.id())
+                        || authorized(account).containsAll(order.fixed().names()))
                 .isPresent());
   }
 
@@ -62,11 +61,10 @@ record Revocations(
     return orders
         .recent(account)
         .filter(order -> order.isOpen(account, clock.instant()))
-        .flatMap(
-            order ->
-                IntStream.range(0, order.authorizations().size())
-                    .filter(i -> order.authorizations().get(i).status().equals(Order.VALID))
-                    .mapToObj(order.fixed().names()::get))
+        .flatMap(order ->
+            IntStream.range(0, order.authorizations().size())
+                .filter(i -> order.authorizations().get(i).status().equals(Order.VALID))
+                .mapToObj(order.fixed().names()::get))
         .collect(Collectors.toSet());
   }
 

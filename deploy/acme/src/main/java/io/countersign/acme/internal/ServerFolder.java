@@ -147,10 +147,8 @@ record ServerFolder(Path path, Optional<Start> last) {
       throws IOException {
     List<String> given =
         database
-            .map(
-                part ->
-                    List.of(
-                        part.url(), part.user(), part.passwordFile().toAbsolutePath().toString()))
+            .map(part ->
+                List.of(part.url(), part.user(), part.passwordFile().toAbsolutePath().toString()))
             .orElse(List.of());
     DurableFiles.replace(
         path.resolve(FILE), Json.write(new Start(Rows.VERSION, url, key, domain, given)));
@@ -159,12 +157,10 @@ record ServerFolder(Path path, Optional<Start> last) {
   static Optional<NodeConfig.DatabasePart> coordinatorsDatabase(RingFolder ring) {
     return ring.coordinators().stream()
         .filter(node -> Files.exists(node.config()))
-        .flatMap(
-            node ->
-                NodeConfigReader.read(node.config()).part()
-                        instanceof NodeConfig.CoordinatorPart part
-                    ? part.database().stream()
-                    : Stream.empty())
+        .flatMap(node ->
+            NodeConfigReader.read(node.config()).part() instanceof NodeConfig.CoordinatorPart part
+                ? part.database().stream()
+                : Stream.empty())
         .findFirst();
   }
 
@@ -238,9 +234,8 @@ record ServerFolder(Path path, Optional<Start> last) {
     return open(
         last.map(Start::database)
             .filter(given -> !given.isEmpty())
-            .map(
-                given ->
-                    new NodeConfig.DatabasePart(given.get(0), given.get(1), Path.of(given.get(2))))
+            .map(given ->
+                new NodeConfig.DatabasePart(given.get(0), given.get(1), Path.of(given.get(2))))
             .or(otherwise),
         domain);
   }

@@ -126,11 +126,10 @@ tls-port = 5443
         ? RingChange.of(ring)
         : LimitChange.of(PERMITTED, List.of(), BOUNDS, List.of())
             .of(ring, KEY)
-            .policy(
-                policy ->
-                    policy.limits(ROOT).isEmpty()
-                        ? policy.with(new AccessPolicy.Limits(ROOT, PERMITTED, List.of(), Map.of()))
-                        : policy);
+            .policy(policy ->
+                policy.limits(ROOT).isEmpty()
+                    ? policy.with(new AccessPolicy.Limits(ROOT, PERMITTED, List.of(), Map.of()))
+                    : policy);
   }
 
   private void certify(Path client) throws IOException, InterruptedException {

@@ -136,9 +136,8 @@ public final class CaPublisher {
   }
 
   private static <T> T stored(Optional<T> content) {
-    return content.orElseThrow(
-        () ->
-            new Refusal(503, "busy", "the ring has not signed this yet: see the server's output"));
+    return content.orElseThrow(() ->
+        new Refusal(503, "busy", "the ring has not signed this yet: see the server's output"));
   }
 
   private static byte[] decoded(String path) {
@@ -219,12 +218,11 @@ public final class CaPublisher {
     boolean agreed =
         seen.map(list -> Octets.of(list.encoded())).equals(servedCrl.map(Cacheable::content));
     if (agreed
-        && crl.filter(
-                list ->
-                    isFresh(
-                        list.thisUpdate(),
-                        list.nextUpdate().orElse(list.thisUpdate()),
-                        clock.instant()))
+        && crl.filter(list ->
+                isFresh(
+                    list.thisUpdate(),
+                    list.nextUpdate().orElse(list.thisUpdate()),
+                    clock.instant()))
             .isPresent()) {
       return;
     }

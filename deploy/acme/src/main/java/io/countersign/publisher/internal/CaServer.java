@@ -74,18 +74,15 @@ public final class CaServer implements AutoCloseable {
     publishers.values().forEach(one -> routes.addAll(one.routes()));
     WebServer server =
         parts.add(WebServer.protocol(listen, Optional.empty(), routes, Refusal::reply, clock));
-    publishers.forEach(
-        (metrics, publisher) -> {
-          parts.repeat("updating the CRL", PAUSE, metrics, publisher::updateCrl);
-          parts.repeat("updating OCSP responses", PAUSE, metrics, publisher::updateOcsp);
-          parts.repeat("the check of the ring", PAUSE.multipliedBy(2), metrics, publisher::assess);
-        });
-    keys.forEach(
-        key ->
-            urls.add(
-                new CaUrls(
-                    "http://" + new Endpoint(listen.getHostString(), server.origin().getPort()),
-                    key)));
+    publishers.forEach((metrics, publisher) -> {
+      parts.repeat("updating the CRL", PAUSE, metrics, publisher::updateCrl);
+      parts.repeat("updating OCSP responses", PAUSE, metrics, publisher::updateOcsp);
+      parts.repeat("the check of the ring", PAUSE.multipliedBy(2), metrics, publisher::assess);
+    });
+    keys.forEach(key ->
+        urls.add(
+            new CaUrls(
+                "http://" + new Endpoint(listen.getHostString(), server.origin().getPort()), key)));
   }
 
   private static List<String> chosen(RingAccess access, List<String> wanted) {

@@ -66,10 +66,9 @@ record PreparedResponses(Path folder, InstantSource clock) {
       }
     }
     Optional<Response> found =
-        stored.filter(
-            one ->
-                one.id().getIssuerKeyHash().equals(id.getIssuerKeyHash())
-                    && one.id().getIssuerNameHash().equals(id.getIssuerNameHash()));
+        stored.filter(one ->
+            one.id().getIssuerKeyHash().equals(id.getIssuerKeyHash())
+                && one.id().getIssuerNameHash().equals(id.getIssuerNameHash()));
     if (found.isEmpty()) {
       return failure(OCSPResponseStatus.UNAUTHORIZED);
     }

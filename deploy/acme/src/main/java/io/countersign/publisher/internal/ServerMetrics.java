@@ -131,22 +131,20 @@ public final class ServerMetrics {
     Map<String, GaugeSnapshot.Builder> byName = new HashMap<>();
     for (ServerMetrics one : all) {
       one.set("healthy", one.isHealthy() ? 1 : 0);
-      one.events.forEach(
-          (event, count) ->
-              counters.dataPoint(
-                  CounterSnapshot.CounterDataPointSnapshot.builder()
-                      .labels(Labels.of("key", one.key, "event", event))
-                      .value(count.doubleValue())
+      one.events.forEach((event, count) ->
+          counters.dataPoint(
+              CounterSnapshot.CounterDataPointSnapshot.builder()
+                  .labels(Labels.of("key", one.key, "event", event))
+                  .value(count.doubleValue())
+                  .build()));
+      one.gauges.forEach((name, value) ->
+          byName
+              .computeIfAbsent(one.prefix + name, GaugeSnapshot.builder()::name)
+              .dataPoint(
+                  GaugeSnapshot.GaugeDataPointSnapshot.builder()
+                      .labels(Labels.of("key", one.key))
+                      .value(value.doubleValue())
                       .build()));
-      one.gauges.forEach(
-          (name, value) ->
-              byName
-                  .computeIfAbsent(one.prefix + name, GaugeSnapshot.builder()::name)
-                  .dataPoint(
-                      GaugeSnapshot.GaugeDataPointSnapshot.builder()
-                          .labels(Labels.of("key", one.key))
-                          .value(value.doubleValue())
-                          .build()));
     }
     MetricSnapshots.Builder snapshots = MetricSnapshots.builder().metricSnapshot(counters.build());
     byName.values().forEach(gauge -> snapshots.metricSnapshot(gauge.build()));

@@ -97,11 +97,10 @@ final class AcmeFixture implements Issuing, AutoCloseable {
         .takeInVersion4(
             ring,
             RingChange.of(ring)
-                .policy(
-                    policy ->
-                        policy.with(
-                            TestLimits.limits(
-                                "+dns:test +ip:192.0.2.0/24 -ip:192.0.2.128 +ip:2001:db8::/32 -dns:secret.a.test +url:http://pki.test acme=server max-lifetime=9d max-crl-validity=1d max-ocsp-validity=1d"))));
+                .policy(policy ->
+                    policy.with(
+                        TestLimits.limits(
+                            "+dns:test +ip:192.0.2.0/24 -ip:192.0.2.128 +ip:2001:db8::/32 -dns:secret.a.test +url:http://pki.test acme=server max-lifetime=9d max-crl-validity=1d max-ocsp-validity=1d"))));
     TestLimits.Tbs own = new TestLimits.Tbs(Instant.now()).authority(0);
     own.key = SubjectPublicKeyInfo.getInstance(terms().key().publicKey().getEncoded());
     own.until = own.from.plus(Duration.ofDays(100));
@@ -125,11 +124,9 @@ final class AcmeFixture implements Issuing, AutoCloseable {
         };
     terms()
         .validators()
-        .forEach(
-            node ->
-                validators.put(
-                    node,
-                    new SiteValidator(node, MADE.identity(node), site, () -> clock.instant())));
+        .forEach(node ->
+            validators.put(
+                node, new SiteValidator(node, MADE.identity(node), site, () -> clock.instant())));
     archive = new TraceArchive(folder.resolve("archive"));
     storage = Storage.manyFiles(folder);
     restart(Duration.ZERO);
@@ -226,16 +223,14 @@ final class AcmeFixture implements Issuing, AutoCloseable {
     return new ValidatorReports(
         validators.keySet().stream()
             .filter(node -> !silent.contains(node))
-            .map(
-                node -> {
-                  if (earlier.contains(node) && question instanceof ValidatorQuestion.FinalizeAs) {
-                    return new ValidatorReports.Report(
-                        node, Octets.EMPTY, "malformed", "unknown step");
-                  }
-                  var found = validators.get(node).answer(terms(), Octets.of(Json.write(question)));
-                  return new ValidatorReports.Report(
-                      node, found.statement(), found.error(), found.detail());
-                })
+            .map(node -> {
+              if (earlier.contains(node) && question instanceof ValidatorQuestion.FinalizeAs) {
+                return new ValidatorReports.Report(node, Octets.EMPTY, "malformed", "unknown step");
+              }
+              var found = validators.get(node).answer(terms(), Octets.of(Json.write(question)));
+              return new ValidatorReports.Report(
+                  node, found.statement(), found.error(), found.detail());
+            })
             .toList());
   }
 

@@ -124,10 +124,9 @@ class IdentifiersIT {
     ValidatorReports reports =
         new ValidatorReports(
             server.validators.keySet().stream()
-                .map(
-                    node ->
-                        new ValidatorReports.Report(
-                            node, Octets.EMPTY, "malformed", "the order has no such challenge"))
+                .map(node ->
+                    new ValidatorReports.Report(
+                        node, Octets.EMPTY, "malformed", "the order has no such challenge"))
                 .toList());
     var problem = reports.problem(server.terms()).orElseThrow();
     assertThat(problem.status()).isEqualTo(503);

@@ -155,10 +155,8 @@ class RegistryIT {
         .extracting(AccountReport.Holder::certificates)
         .containsExactly(1, 1);
     assertThat(server.output)
-        .anyMatch(
-            line ->
-                line.matches(
-                    ".*issued " + serial + " for " + NAME + ".*" + id(client) + " .Shop."));
+        .anyMatch(line ->
+            line.matches(".*issued " + serial + " for " + NAME + ".*" + id(client) + " .Shop."));
     assertThatThrownBy(() -> registry.deactivate(serial, false))
         .hasMessageContaining("no account or binding");
   }

@@ -52,13 +52,12 @@ public final class CountersignCommand implements Runnable {
         // Picocli's own converter drops the cause of a failure.
         .registerConverter(Path.class, Path::of)
         .setCaseInsensitiveEnumValuesAllowed(true)
-        .setExecutionStrategy(
-            parsed -> {
-              Arguments.normalize(parsed);
-              Optional<Integer> exit =
-                  RootLine.isPossible() ? new RootLine(parsed).run() : Optional.empty();
-              return exit.orElseGet(() -> new CommandLine.RunLast().execute(parsed));
-            })
+        .setExecutionStrategy(parsed -> {
+          Arguments.normalize(parsed);
+          Optional<Integer> exit =
+              RootLine.isPossible() ? new RootLine(parsed).run() : Optional.empty();
+          return exit.orElseGet(() -> new CommandLine.RunLast().execute(parsed));
+        })
         .setExecutionExceptionHandler(failing)
         .setParameterExceptionHandler(failing);
   }

@@ -154,13 +154,12 @@ final class RootLine {
               "COUNTERSIGN_PIN_FILE",
               "--connection",
               CONNECTION)
-          .forEach(
-              (option, variable) -> {
-                if (parsed.commandSpec().findOption(option) != null
-                    && !parsed.hasMatchedOption(option)) {
-                  needed.put(variable, use(option));
-                }
-              });
+          .forEach((option, variable) -> {
+            if (parsed.commandSpec().findOption(option) != null
+                && !parsed.hasMatchedOption(option)) {
+              needed.put(variable, use(option));
+            }
+          });
     }
     return needed;
   }
@@ -239,14 +238,13 @@ final class RootLine {
     }
     List<String> ready = new ArrayList<>();
     SiteHome.installed(place.home())
-        .forEach(
-            (node, identity) -> {
-              if ((INSTALLING.contains(name) && !identity.equals(before.get(node)))
-                  || (name.equals("node accept-rollback")
-                      && node.equals(parsed.matchedPositionalValue(0, "")))) {
-                ready.add(node);
-              }
-            });
+        .forEach((node, identity) -> {
+          if ((INSTALLING.contains(name) && !identity.equals(before.get(node)))
+              || (name.equals("node accept-rollback")
+                  && node.equals(parsed.matchedPositionalValue(0, "")))) {
+            ready.add(node);
+          }
+        });
     ready.removeAll(settled);
     if (!ready.isEmpty()
         && Units.areAvailable()
@@ -304,9 +302,8 @@ final class RootLine {
             .map(FileFormat::named)
             .map(
                 one -> parsed.hasMatchedOption("--binary") ? one.withOption("binary", "true") : one)
-            .map(
-                one ->
-                    parsed.hasMatchedOption("--bundle") ? one.withOption("bundle", "true") : one);
+            .map(one ->
+                parsed.hasMatchedOption("--bundle") ? one.withOption("bundle", "true") : one);
     List<String> files = parsed.matchedPositionalValue(0, List.<String>of());
     return files.stream()
         .filter(file -> Files.isRegularFile(Path.of(file)))

@@ -225,11 +225,10 @@ public final class CertificateAuthority implements AutoCloseable {
   public List<X509Certificate> formerChain(int back) throws InterruptedException {
     Optional<Issuer> former = back < 1 ? Optional.empty() : database.formerIssuer(back);
     return former
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "key %s has no former chain %d: they count from 1, once an import has replaced one"
-                        .formatted(key.name(), back)))
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "key %s has no former chain %d: they count from 1, once an import has replaced one"
+                    .formatted(key.name(), back)))
         .chain();
   }
 
@@ -449,23 +448,21 @@ public final class CertificateAuthority implements AutoCloseable {
     Issuer issuer = database.issuer();
     Instant now = clock.instant();
     List<X509Certificate> due = new ArrayList<>();
-    listUnexpired(
-        issued -> {
-          X509Certificate certificate = issued.certificate();
-          BigInteger serial = certificate.getSerialNumber();
-          if (!key.isSubjectOf(certificate)
-              && certificate.getNotAfter().toInstant().isAfter(now)
-              && responses
-                  .apply(serial)
-                  .flatMap(response -> OcspResponses.verified(key, response.toByteArray()))
-                  .filter(
-                      data ->
-                          OcspResponses.isCurrent(
-                              issuer, data, serial, issued.revocation(), now.plus(margin)))
-                  .isEmpty()) {
-            due.add(certificate);
-          }
-        });
+    listUnexpired(issued -> {
+      X509Certificate certificate = issued.certificate();
+      BigInteger serial = certificate.getSerialNumber();
+      if (!key.isSubjectOf(certificate)
+          && certificate.getNotAfter().toInstant().isAfter(now)
+          && responses
+              .apply(serial)
+              .flatMap(response -> OcspResponses.verified(key, response.toByteArray()))
+              .filter(data ->
+                  OcspResponses.isCurrent(
+                      issuer, data, serial, issued.revocation(), now.plus(margin)))
+              .isEmpty()) {
+        due.add(certificate);
+      }
+    });
     return due;
   }
 
@@ -509,11 +506,10 @@ public final class CertificateAuthority implements AutoCloseable {
     return keys.stream()
         .filter(one -> one.name().equals(name))
         .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "the ring has no key '%s'; it has %s"
-                        .formatted(
-                            Name.printable(name), keys.stream().map(SigningKey::name).toList())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "the ring has no key '%s'; it has %s"
+                    .formatted(
+                        Name.printable(name), keys.stream().map(SigningKey::name).toList())));
   }
 }

@@ -51,11 +51,10 @@ public final class CertificateProfile {
     return all.stream()
         .filter(profile -> folded(profile.name).equals(folded(name)))
         .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "'%s' is not a built-in profile: use one of %s, or name your own file with --profile-file"
-                        .formatted(Name.printable(name), names(all))));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "'%s' is not a built-in profile: use one of %s, or name your own file with --profile-file"
+                    .formatted(Name.printable(name), names(all))));
   }
 
   /** Reads one profile from a file of profiles, all of which must be valid. */
@@ -64,11 +63,10 @@ public final class CertificateProfile {
     return all.stream()
         .filter(profile -> profile.name.equalsIgnoreCase(name))
         .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "%s has no profile '%s': use one of %s, or add it there"
-                        .formatted(file, Name.printable(name), names(all))));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "%s has no profile '%s': use one of %s, or add it there"
+                    .formatted(file, Name.printable(name), names(all))));
   }
 
   /** Returns the use whose default lifetime and rules for names apply. */

@@ -236,9 +236,8 @@ final class Certificates {
         "the CA's chain allows a path length of at most " + (issuer.pathLength() - 1));
     List<Extension> extensions = caExtensions(OptionalInt.of(pathLength));
     if (options.permittedDomains().isEmpty()) {
-      inherited.ifPresent(
-          constraints ->
-              extensions.add(Der.extension(Extension.nameConstraints, true, constraints)));
+      inherited.ifPresent(constraints ->
+          extensions.add(Der.extension(Extension.nameConstraints, true, constraints)));
     } else {
       NameConstraints own = PermittedNames.of(options.permittedDomains()).constraints();
       extensions.add(Der.extension(Extension.nameConstraints, true, own));
@@ -274,10 +273,9 @@ final class Certificates {
     if (profile == Profile.SERVER) {
       require(
           names.stream()
-              .anyMatch(
-                  name ->
-                      name.getTagNo() == GeneralName.dNSName
-                          || name.getTagNo() == GeneralName.iPAddress),
+              .anyMatch(name ->
+                  name.getTagNo() == GeneralName.dNSName
+                      || name.getTagNo() == GeneralName.iPAddress),
           "a server certificate needs a DNS name or an IP address: add one, such as"
               + " DNS:www.example.com");
     } else if (profile != Profile.CLIENT || names.isEmpty()) {

@@ -77,11 +77,8 @@ final class CrlPlan implements Plan<RevocationList> {
   @Override
   public Map<String, String> subject() {
     String all =
-        search.orElseGet(
-            () ->
-                serials.stream()
-                    .map(serial -> serial.toString(16))
-                    .collect(Collectors.joining(" ")));
+        search.orElseGet(() ->
+            serials.stream().map(serial -> serial.toString(16)).collect(Collectors.joining(" ")));
     return Map.of(
         "the command",
         recovering ? "ca crl --recover" : serials.isEmpty() ? "ca crl" : "ca revoke",
@@ -188,11 +185,10 @@ final class CrlPlan implements Plan<RevocationList> {
   private Issuer issuer() throws InterruptedException {
     CaKey key = database.key();
     if (ring.keys().stream()
-        .noneMatch(
-            one ->
-                one.name().equals(key.name())
-                    && one.purposes().contains("ssh")
-                    && !one.purposes().contains("x509"))) {
+        .noneMatch(one ->
+            one.name().equals(key.name())
+                && one.purposes().contains("ssh")
+                && !one.purposes().contains("x509"))) {
       return database.issuer();
     }
     byte[] content =
@@ -283,19 +279,17 @@ final class CrlPlan implements Plan<RevocationList> {
         RevocationList.verified(
                 database.key(), Der.signed(items.get(0).content(), signatures.get(0)))
             .filter(this::covers)
-            .orElseThrow(
-                () ->
-                    new FormatException(
-                        FormatException.Kind.CHANGED,
-                        "the .pending file does not hold the CRL that was asked for: delete it"));
+            .orElseThrow(() ->
+                new FormatException(
+                    FormatException.Kind.CHANGED,
+                    "the .pending file does not hold the CRL that was asked for: delete it"));
     return newest().filter(stored -> stored.number().compareTo(crl.number()) > 0).orElse(crl);
   }
 
   private boolean covers(RevocationList crl) {
     return serials.stream()
-        .allMatch(
-            serial ->
-                crl.find(serial).filter(entry -> !reason.replaces(entry.reason())).isPresent());
+        .allMatch(serial ->
+            crl.find(serial).filter(entry -> !reason.replaces(entry.reason())).isPresent());
   }
 
   private Optional<RevocationList> newest() throws InterruptedException {

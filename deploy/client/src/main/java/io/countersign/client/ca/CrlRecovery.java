@@ -76,12 +76,10 @@ record CrlRecovery(BigInteger number, Map<BigInteger, Revocation> revocations) {
   private static void describe(Map<BigInteger, Revocation> revocations, Consumer<String> notes) {
     revocations.values().stream()
         .limit(ENTRIES_SHOWN)
-        .forEach(
-            entry ->
-                notes.accept(
-                    "entered again: serial %s, %s, %s"
-                        .formatted(
-                            entry.serial().toString(16), entry.reason().label(), entry.time())));
+        .forEach(entry ->
+            notes.accept(
+                "entered again: serial %s, %s, %s"
+                    .formatted(entry.serial().toString(16), entry.reason().label(), entry.time())));
     if (revocations.size() > ENTRIES_SHOWN) {
       notes.accept("entered again: " + (revocations.size() - ENTRIES_SHOWN) + " more");
     }

@@ -84,10 +84,9 @@ final class Der {
     return new IllegalArgumentException(
         DerFiles.kind(der)
             .filter(kind -> kind != DerFiles.Kind.CERTIFICATE && kind != DerFiles.Kind.PKCS7)
-            .map(
-                kind ->
-                    "it is %s, not an X.509 certificate: give certificates in PEM, DER or PKCS#7"
-                        .formatted(kind.noun()))
+            .map(kind ->
+                "it is %s, not an X.509 certificate: give certificates in PEM, DER or PKCS#7"
+                    .formatted(kind.noun()))
             .orElse(
                 "it is not an X.509 certificate, or is damaged (%s): get the file again"
                     .formatted(NameText.cause(e))),

@@ -89,13 +89,12 @@ record IssuePlan(
             .flatMap(one -> one.purposes().stream())
             .toList();
     return CaUrls.of(ring.limits(key))
-        .map(
-            urls ->
-                CertificateOptions.of(profile.kind())
-                    .withUrls(
-                        purposes.contains("crl") ? List.of(urls.crl()) : List.of(),
-                        purposes.contains("ocsp") ? List.of(urls.ocsp()) : List.of(),
-                        List.of(urls.issuer())))
+        .map(urls ->
+            CertificateOptions.of(profile.kind())
+                .withUrls(
+                    purposes.contains("crl") ? List.of(urls.crl()) : List.of(),
+                    purposes.contains("ocsp") ? List.of(urls.ocsp()) : List.of(),
+                    List.of(urls.issuer())))
         .map(stored -> profile.with(stored).with(profile.options()))
         .orElse(profile);
   }

@@ -45,18 +45,17 @@ public final class RevocationList {
     nextUpdate = Optional.ofNullable(list.getNextUpdate()).map(Der::instant);
     // Entries share their few distinct times, and parsing a time is slow.
     Map<Object, Instant> times = new LinkedHashMap<>();
-    crl.forEachEntry(
-        entry -> {
-          BigInteger serial = entry.getUserCertificate().getValue();
-          Instant time =
-              times.computeIfAbsent(
-                  entry.getRevocationDate(), unused -> Der.instant(entry.getRevocationDate()));
-          CRLReason reason =
-              CRLReason.getInstance(
-                  Extensions.getExtensionParsedValue(entry.getExtensions(), Extension.reasonCode));
-          int code = reason == null ? 0 : reason.getValue().intValue();
-          entries.put(serial, new Revocation(serial, time, RevocationReason.of(code)));
-        });
+    crl.forEachEntry(entry -> {
+      BigInteger serial = entry.getUserCertificate().getValue();
+      Instant time =
+          times.computeIfAbsent(
+              entry.getRevocationDate(), unused -> Der.instant(entry.getRevocationDate()));
+      CRLReason reason =
+          CRLReason.getInstance(
+              Extensions.getExtensionParsedValue(entry.getExtensions(), Extension.reasonCode));
+      int code = reason == null ? 0 : reason.getValue().intValue();
+      entries.put(serial, new Revocation(serial, time, RevocationReason.of(code)));
+    });
   }
 
   /** Returns empty unless the bytes are a CRL that the key signed. */
@@ -118,13 +117,12 @@ public final class RevocationList {
       ByteArrayOutputStream revoked = new ByteArrayOutputStream();
       if (previous.isPresent()) {
         TbsCrl.ofSigned(previous.get().der)
-            .forEachEntry(
-                entry -> {
-                  BigInteger serial = entry.getUserCertificate().getValue();
-                  if (!added.containsKey(serial) && !dropped.contains(serial)) {
-                    revoked.writeBytes(Der.of(entry));
-                  }
-                });
+            .forEachEntry(entry -> {
+              BigInteger serial = entry.getUserCertificate().getValue();
+              if (!added.containsKey(serial) && !dropped.contains(serial)) {
+                revoked.writeBytes(Der.of(entry));
+              }
+            });
       }
       added.values().forEach(entry -> revoked.writeBytes(encode(entry)));
 

@@ -58,11 +58,10 @@ record StatusCheck(CaRing ring, CaDatabase database) {
     boolean loses = known.missing().stream().anyMatch(entry -> undoes.test(entry.serial()));
     long refusing =
         known.devices().stream()
-            .filter(
-                device ->
-                    (loses && device.missing() > 0)
-                        || (device.ahead()
-                            && number.filter(n -> n.compareTo(device.number()) <= 0).isPresent()))
+            .filter(device ->
+                (loses && device.missing() > 0)
+                    || (device.ahead()
+                        && number.filter(n -> n.compareTo(device.number()) <= 0).isPresent()))
             .count();
     return refusing > 1 && 2 * refusing > known.devices().size() + known.silent().size()
         ? known.problem(database.key().name())

@@ -76,12 +76,11 @@ record StoredChain(CaRing ring, CaKey key) {
   Optional<String> warning(List<X509Certificate> certificates) {
     return ring.trust()
         .unapproved(withApproval(certificates))
-        .map(
-            top ->
-                "warning: nobody has approved this chain, so only the coordinator vouches for the certificate of '%s' (SHA-256 %s): compare it with its issuer's copy, and run 'countersign ca import --key %s'"
-                    .formatted(
-                        NameText.shown(Issuer.subject(KeyChain.read(top))),
-                        top.sha256().hex(),
-                        key.name()));
+        .map(top ->
+            "warning: nobody has approved this chain, so only the coordinator vouches for the certificate of '%s' (SHA-256 %s): compare it with its issuer's copy, and run 'countersign ca import --key %s'"
+                .formatted(
+                    NameText.shown(Issuer.subject(KeyChain.read(top))),
+                    top.sha256().hex(),
+                    key.name()));
   }
 }

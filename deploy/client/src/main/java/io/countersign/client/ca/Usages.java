@@ -87,24 +87,21 @@ record Usages(List<KeyPurposeId> purposes, OptionalInt bits) {
         find(BITS, text).isEmpty(),
         "%s is a key usage: move it from usages to key-usages".formatted(Name.printable(text)));
     return find(PURPOSES, text)
-        .or(
-            () ->
-                Optional.ofNullable(ASN1ObjectIdentifier.tryFromID(text))
-                    .map(KeyPurposeId::getInstance))
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "'%s' is not a usage: write an object identifier, or one of %s"
-                        .formatted(Name.printable(text), names(PURPOSES))));
+        .or(() ->
+            Optional.ofNullable(ASN1ObjectIdentifier.tryFromID(text))
+                .map(KeyPurposeId::getInstance))
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "'%s' is not a usage: write an object identifier, or one of %s"
+                    .formatted(Name.printable(text), names(PURPOSES))));
   }
 
   private static int bit(String text) {
     return find(BITS, text)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "'%s' is not a key usage that a profile can have: use %s, or ca = true for a CA"
-                        .formatted(Name.printable(text), names(BITS))));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "'%s' is not a key usage that a profile can have: use %s, or ca = true for a CA"
+                    .formatted(Name.printable(text), names(BITS))));
   }
 
   private static <T> Optional<T> find(Map<String, T> known, String text) {

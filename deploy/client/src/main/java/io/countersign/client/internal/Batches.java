@@ -176,9 +176,8 @@ public final class Batches {
       list =
           Batch.of(
                   items.stream()
-                      .map(
-                          item ->
-                              entry(Subjects.asSent(item, subjects), few && isOpenPgpText(item)))
+                      .map(item ->
+                          entry(Subjects.asSent(item, subjects), few && isOpenPgpText(item)))
                       .toList())
               .encode();
     } catch (EvidenceException e) {
@@ -207,9 +206,8 @@ public final class Batches {
       room -= text ? item.size() : 0;
       boolean comment =
           item.subject()
-              .filter(
-                  file ->
-                      file.parameters().entrySet().containsAll(Prepared.COMMENT_PART.entrySet()))
+              .filter(file ->
+                  file.parameters().entrySet().containsAll(Prepared.COMMENT_PART.entrySet()))
               .isPresent();
       entries.add(entry(Subjects.asSent(item, subjects), text || comment));
     }

@@ -178,8 +178,7 @@ public final class Coordinators {
       String path, Duration wait, Duration upload, UnaryOperator<HttpRequest.Builder> method)
       throws InterruptedException {
     String target = wait.toSeconds() == 0 ? path : path + "?wait=" + wait.toSeconds();
-    return call(
-        connection ->
-            connection.send(target, CoordinatorConnection.ANSWER.plus(wait).plus(upload), method));
+    return call(connection ->
+        connection.send(target, CoordinatorConnection.ANSWER.plus(wait).plus(upload), method));
   }
 }

@@ -76,9 +76,8 @@ record EarlierRequests(RingAccess access) {
         access
             .pending()
             .own(Json.readIgnoringUnknown("api", signed, Signed.class).request())
-            .map(
-                own ->
-                    new Found(own, view.stands(), view.stands() && view.state().equals("refused")))
+            .map(own ->
+                new Found(own, view.stands(), view.stands() && view.state().equals("refused")))
             .ifPresent(found::add);
       }
     }

@@ -285,9 +285,8 @@ public final class Grants {
             ? "this requester has no grant for key " + request.key()
             : grants.stream()
                 .limit(3)
-                .map(
-                    grant ->
-                        "grant " + grant.id() + " " + grant.objection(request, now).orElseThrow())
+                .map(grant ->
+                    "grant " + grant.id() + " " + grant.objection(request, now).orElseThrow())
                 .collect(Collectors.joining("; "));
     throw MandateSupport.refusal(why + ". Ask for one with 'countersign request grant'");
   }

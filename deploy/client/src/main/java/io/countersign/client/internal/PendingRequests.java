@@ -139,10 +139,8 @@ public final class PendingRequests {
                 key.modulus(), key.publicExponent(), algorithm, digest, signature);
         case ED25519 ->
             content
-                .filter(
-                    message ->
-                        MessageVerifier.verify(
-                            key.verificationKey(), algorithm, message, signature))
+                .filter(message ->
+                    MessageVerifier.verify(key.verificationKey(), algorithm, message, signature))
                 .isPresent();
       };
     }
@@ -319,11 +317,10 @@ public final class PendingRequests {
       SignedRequest signed = SignedRequest.verified(text, ring);
       JobRequests.requireApprovable(signed);
       return Optional.of(signed)
-          .filter(
-              one ->
-                  job == null
-                      ? one.request().requester().equals(requester)
-                      : new JobCall.Caller(requester, job.credential().claims()).owns(one));
+          .filter(one ->
+              job == null
+                  ? one.request().requester().equals(requester)
+                  : new JobCall.Caller(requester, job.credential().claims()).owns(one));
     } catch (EvidenceException notUnderThisRecord) {
       return Optional.empty();
     }

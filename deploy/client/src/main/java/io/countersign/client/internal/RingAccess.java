@@ -208,11 +208,9 @@ public final class RingAccess implements AutoCloseable {
   public Ring.KeySet keySet(String name) {
     return ring.key(name)
         .filter(key -> !key.deleted())
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "ring %s has no key '%s': see countersign status"
-                        .formatted(ring.name(), name)));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "ring %s has no key '%s': see countersign status".formatted(ring.name(), name)));
   }
 
   /** As {@link #keySet}. */

@@ -183,10 +183,8 @@ public final class Submitter {
   boolean hasFailed(PendingFile stored) throws InterruptedException {
     return find(stored.id())
         .map(Answer::hasFailed)
-        .orElseGet(
-            () ->
-                SignedRequest.again(stored.request()).notAfter()
-                    < clock.instant().getEpochSecond());
+        .orElseGet(() ->
+            SignedRequest.again(stored.request()).notAfter() < clock.instant().getEpochSecond());
   }
 
   /** Returns true for a batch or grant that can be used. */

@@ -42,10 +42,9 @@ final class PinnedTrust extends EngineTrust {
     Ring.Party party =
         ring.partyOfTls(certificate.getEncoded())
             .or(() -> partyOfKey(certificate.getPublicKey()))
-            .orElseThrow(
-                () ->
-                    PinningException.rejection(
-                        "tls:pin", "no party of ring " + ring.name() + " has this certificate"));
+            .orElseThrow(() ->
+                PinningException.rejection(
+                    "tls:pin", "no party of ring " + ring.name() + " has this certificate"));
     if (party.revoked()) {
       throw PinningException.rejection("tls:revoked", "" + party.name() + " is revoked");
     }

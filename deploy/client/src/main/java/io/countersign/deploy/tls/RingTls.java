@@ -47,12 +47,11 @@ public final class RingTls {
     long sequence = ring.sequence();
     TlsIdentity own =
         self.inForce(ring)
-            .orElseThrow(
-                () ->
-                    new TlsException(
-                        "the ring's configuration pins no certificate in "
-                            + self.keystore()
-                            + " or beside it: install this party's current TLS key file"));
+            .orElseThrow(() ->
+                new TlsException(
+                    "the ring's configuration pins no certificate in "
+                        + self.keystore()
+                        + " or beside it: install this party's current TLS key file"));
     this.made = new VersionedContext(sequence, made(own));
   }
 

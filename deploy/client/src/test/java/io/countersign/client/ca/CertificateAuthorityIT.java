@@ -290,13 +290,12 @@ class CertificateAuthorityIT {
         .hasMessageContaining("the subject changed");
     CaOperation<List<X509Certificate>> later =
         on("ca", 3).issue(request, SERVER).pendingFile(pending);
-    assertThatThrownBy(
-            () ->
-                later.run(
-                    Duration.ZERO,
-                    chain -> {
-                      throw new IOException("disk full");
-                    }))
+    assertThatThrownBy(() ->
+            later.run(
+                Duration.ZERO,
+                chain -> {
+                  throw new IOException("disk full");
+                }))
         .hasMessage("disk full");
     assertThat(done(later).get(0).getNotBefore().toInstant()).isBefore(START);
     assertThat(ring.requestKeys).hasSize(2);
@@ -500,16 +499,12 @@ class CertificateAuthorityIT {
     finding.apply(List.of(BigInteger.TWO)).run(Duration.ZERO);
     finding.apply(List.of(BigInteger.TWO, BigInteger.TEN)).run(Duration.ZERO);
     assertThat(ring.cancelled).hasSize(1);
-    assertThatThrownBy(
-            () ->
-                Searches.of(ca)
-                    .revokeFound(
-                        "bo",
-                        List.of(BigInteger.TWO),
-                        RevocationReason.SUPERSEDED,
-                        CrlOptions.DEFAULT)
-                    .pendingFile(pending)
-                    .run(Duration.ZERO))
+    assertThatThrownBy(() ->
+            Searches.of(ca)
+                .revokeFound(
+                    "bo", List.of(BigInteger.TWO), RevocationReason.SUPERSEDED, CrlOptions.DEFAULT)
+                .pendingFile(pending)
+                .run(Duration.ZERO))
         .hasMessageStartingWith("the search changed");
     ring.approving = true;
 
@@ -798,15 +793,13 @@ class CertificateAuthorityIT {
             List.of("10.1.2.3"),
             "IP:2001:db8::1",
             List.of("2001:db8::1"));
-    allowed.forEach(
-        (range, addresses) -> {
-          CertificateOptions options =
-              INTERMEDIATE.withPermittedDomains(List.of("example.com", range));
-          Constraints constraints = Constraints.of(done(ca.issue(request, options)).get(0));
-          assertThat(List.of("10.1.2.3", "192.0.2.1", "2001:db8::1", "::1"))
-              .filteredOn(address -> constraints.allow(Names.alternative("IP:" + address)))
-              .isEqualTo(addresses);
-        });
+    allowed.forEach((range, addresses) -> {
+      CertificateOptions options = INTERMEDIATE.withPermittedDomains(List.of("example.com", range));
+      Constraints constraints = Constraints.of(done(ca.issue(request, options)).get(0));
+      assertThat(List.of("10.1.2.3", "192.0.2.1", "2001:db8::1", "::1"))
+          .filteredOn(address -> constraints.allow(Names.alternative("IP:" + address)))
+          .isEqualTo(addresses);
+    });
     assertThat(PermittedNames.replacing(List.of("a.org", "IP:none"), List.of("b.org")))
         .containsExactly("b.org", "IP:none");
     refused("--permit-dns too", () -> PermittedNames.of(List.of("IP:10.0.0.0/8")));

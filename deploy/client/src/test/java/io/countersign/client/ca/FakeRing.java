@@ -63,13 +63,12 @@ final class FakeRing implements CaRing {
   public List<SigningKey> keys() {
     return SIGNERS.entrySet().stream()
         .filter(one -> !deleted.contains(one.getKey()))
-        .map(
-            one ->
-                new SigningKey(
-                    one.getKey(),
-                    one.getValue().key().publicKey(),
-                    List.of("x509", "crl", "ocsp", "csr"),
-                    Instant.EPOCH))
+        .map(one ->
+            new SigningKey(
+                one.getKey(),
+                one.getValue().key().publicKey(),
+                List.of("x509", "crl", "ocsp", "csr"),
+                Instant.EPOCH))
         .toList();
   }
 

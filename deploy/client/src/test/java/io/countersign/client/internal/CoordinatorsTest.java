@@ -16,13 +16,11 @@ class CoordinatorsTest {
         new Coordinators(
             List.of(new CoordinatorConnection("hub", "127.0.0.1:1", SSLContext.getDefault())));
     AtomicInteger tries = new AtomicInteger();
-    assertThatThrownBy(
-            () ->
-                only.call(
-                    connection -> {
-                      tries.incrementAndGet();
-                      throw new ClientException("unreachable", 0, cause);
-                    }))
+    assertThatThrownBy(() ->
+            only.call(connection -> {
+              tries.incrementAndGet();
+              throw new ClientException("unreachable", 0, cause);
+            }))
         .hasMessageContaining(cause);
     return tries.get();
   }
@@ -60,13 +58,11 @@ class CoordinatorsTest {
         new Coordinators(
             List.of(new CoordinatorConnection("fra", "127.0.0.1:1", SSLContext.getDefault())));
 
-    assertThatThrownBy(
-            () ->
-                only.call(
-                    connection -> {
-                      throw new ClientException(
-                          "standby", 503, "it stands by: ams answers for the ring, at ams:7443");
-                    }))
+    assertThatThrownBy(() ->
+            only.call(connection -> {
+              throw new ClientException(
+                  "standby", 503, "it stands by: ams answers for the ring, at ams:7443");
+            }))
         .hasMessageContaining("new connection file");
   }
 }

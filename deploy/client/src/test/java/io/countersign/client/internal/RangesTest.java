@@ -52,9 +52,8 @@ class RangesTest {
   @Test
   void anOpenOrRejectedEntryIsLeft() throws Exception {
     assertThat(
-            left(
-                slot ->
-                    slot == 5 ? "{\"status\":422}" : view(slot, slot == 40 ? "signing" : "signed")))
+            left(slot ->
+                slot == 5 ? "{\"status\":422}" : view(slot, slot == 40 ? "signing" : "signed")))
         .containsExactly(0, 5, 40);
     assertThat(callSizes).containsExactly(32, 32, 5);
   }
@@ -62,10 +61,9 @@ class RangesTest {
   @Test
   void aCoordinatorWithoutTheRouteIsAskedOnce() throws Exception {
     assertThat(
-            left(
-                slot -> {
-                  throw new ClientException("method-not-allowed", 405, "use GET");
-                }))
+            left(slot -> {
+              throw new ClientException("method-not-allowed", 405, "use GET");
+            }))
         .hasSize(70);
     assertThat(callSizes).containsExactly(32);
   }
@@ -73,13 +71,12 @@ class RangesTest {
   @Test
   void aLostCallLeavesOnlyItsOwnRange() throws Exception {
     assertThat(
-            left(
-                slot -> {
-                  if (slot == 1) {
-                    throw new ClientException("unreachable", 0, "no connection");
-                  }
-                  return view(slot, "signed");
-                }))
+            left(slot -> {
+              if (slot == 1) {
+                throw new ClientException("unreachable", 0, "no connection");
+              }
+              return view(slot, "signed");
+            }))
         .isEqualTo(IntStream.rangeClosed(0, 32).boxed().toList());
   }
 

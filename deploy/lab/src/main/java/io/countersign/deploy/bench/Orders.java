@@ -124,10 +124,8 @@ public final class Orders implements AutoCloseable {
     return NodeConfigReader.read(folder.node(agent.node()).config()).part()
             instanceof NodeConfig.AgentsPart node
         ? node.cards().stream()
-            .filter(
-                card ->
-                    card.agent().equals(agent.name())
-                        && card.policy().equals(AgentPolicy.AUTO.label()))
+            .filter(card ->
+                card.agent().equals(agent.name()) && card.policy().equals(AgentPolicy.AUTO.label()))
         : Stream.empty();
   }
 

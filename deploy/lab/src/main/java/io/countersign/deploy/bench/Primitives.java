@@ -69,11 +69,10 @@ public final class Primitives {
     try (ShareSteps steps = new ShareSteps(bits, engine, random);
         Yardstick bare =
             Yardstick.of(steps.modulus(), random)
-                .orElseThrow(
-                    () ->
-                        new IllegalStateException(
-                            "libcrypto is not installed, and the benchmark needs it as its"
-                                + " baseline"))) {
+                .orElseThrow(() ->
+                    new IllegalStateException(
+                        "libcrypto is not installed, and the benchmark needs it as its"
+                            + " baseline"))) {
       List<Runnable> all = steps(steps);
       double[] least = new double[all.size()];
       Arrays.fill(least, Double.MAX_VALUE);

@@ -36,13 +36,9 @@ public record ProcessCosts(List<ProcessHandle> processes) {
       found.add(
           new NodeProcess(ring.node(name))
               .alive()
-              .orElseThrow(
-                  () ->
-                      new IOException(
-                          name
-                              + " is not running: countersign node start "
-                              + name
-                              + " starts it")));
+              .orElseThrow(() ->
+                  new IOException(
+                      name + " is not running: countersign node start " + name + " starts it")));
     }
     return new ProcessCosts(found);
   }

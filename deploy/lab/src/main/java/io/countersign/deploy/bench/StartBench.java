@@ -107,12 +107,11 @@ public final class StartBench {
     long age = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
     return status.devices().stream()
         .filter(one -> one.name().equals(device))
-        .anyMatch(
-            one ->
-                one.state().equals("up")
-                    && !one.keys().isEmpty()
-                    && one.lastAnswerMillis() >= 0
-                    && one.lastAnswerMillis() < age);
+        .anyMatch(one ->
+            one.state().equals("up")
+                && !one.keys().isEmpty()
+                && one.lastAnswerMillis() >= 0
+                && one.lastAnswerMillis() < age);
   }
 
   /**

@@ -141,13 +141,12 @@ final class Approvers implements Closeable {
   private synchronized void act(Approver person, Client.Open open, List<String> acts) {
     reap();
     this.acts.add(
-        threads.submit(
-            () -> {
-              for (String act : acts) {
-                person.decide(open, act, history, over);
-              }
-              return true;
-            }));
+        threads.submit(() -> {
+          for (String act : acts) {
+            person.decide(open, act, history, over);
+          }
+          return true;
+        }));
   }
 
   /** Returns true if no approver is still submitting a decision. */
@@ -157,14 +156,13 @@ final class Approvers implements Closeable {
   }
 
   private void reap() {
-    acts.removeIf(
-        act -> {
-          boolean isDone = act.isDone();
-          if (isDone) {
-            requireDone(act);
-          }
-          return isDone;
-        });
+    acts.removeIf(act -> {
+      boolean isDone = act.isDone();
+      if (isDone) {
+        requireDone(act);
+      }
+      return isDone;
+    });
   }
 
   private static void requireDone(Future<?> act) {

@@ -72,13 +72,12 @@ final class NetworkFaults {
     String rules =
         all.stream()
             .filter(other -> !other.name().equals(node))
-            .map(
-                other ->
-                    outgoing
-                        ? "ip daddr %s tcp dport %d drop"
-                            .formatted(hosts.address(other.name()), other.api().port())
-                        : "ip saddr %s tcp dport %d drop"
-                            .formatted(hosts.address(other.name()), ownPort))
+            .map(other ->
+                outgoing
+                    ? "ip daddr %s tcp dport %d drop"
+                        .formatted(hosts.address(other.name()), other.api().port())
+                    : "ip saddr %s tcp dport %d drop"
+                        .formatted(hosts.address(other.name()), ownPort))
             .collect(joining("\n"));
     return outgoing
         ? filter(node, "cannot call the other coordinators", "", rules)

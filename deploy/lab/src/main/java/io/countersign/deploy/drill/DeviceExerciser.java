@@ -90,11 +90,10 @@ final class DeviceExerciser {
     try {
       one.drill
           .act()
-          .ifPresent(
-              at -> {
-                one.trace.set(Slot.ACTED, at);
-                one.trace.count(Slot.ACTS);
-              });
+          .ifPresent(at -> {
+            one.trace.set(Slot.ACTED, at);
+            one.trace.count(Slot.ACTS);
+          });
     } catch (IllegalStateException e) {
       LOG.error("a partial signature failed", e);
       one.trace.count(Slot.FAULTS);

@@ -139,41 +139,40 @@ public final class DeviceHost {
 
   /** Watches the guards, and stops the actor system once all have erased their devices. */
   private Behavior<Message> guardian(int count) {
-    return Behaviors.setup(
-        context -> {
-          List<String> dead = new ArrayList<>();
-          Map<String, Trace> traces = new HashMap<>();
-          return Behaviors.receive(Message.class)
-              .onMessage(
-                  Start.class,
-                  start -> {
-                    String name = String.valueOf(start.device().getFileName());
-                    traces.put(name, start.trace());
-                    context.watch(context.spawn(start.guard(), name));
-                    return Behaviors.same();
-                  })
-              .onMessage(
-                  Gone.class,
-                  gone -> {
-                    gone.trace().set(Slot.DEAD, boot.get());
-                    dead.add("before");
-                    return dead.size() == count ? Behaviors.stopped() : Behaviors.same();
-                  })
-              .onSignal(
-                  ChildFailed.class,
-                  failed -> {
-                    String name = failed.getRef().path().name();
-                    Trace trace = traces.get(name);
-                    if (trace == null || !DrilledDevice.isErasing(failed.getCause())) {
-                      LOG.error("{} failed", name, failed.getCause());
-                      return Behaviors.same();
-                    }
-                    trace.set(Slot.DEAD, boot.get());
-                    dead.add(name);
-                    return dead.size() == count ? Behaviors.stopped() : Behaviors.same();
-                  })
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      List<String> dead = new ArrayList<>();
+      Map<String, Trace> traces = new HashMap<>();
+      return Behaviors.receive(Message.class)
+          .onMessage(
+              Start.class,
+              start -> {
+                String name = String.valueOf(start.device().getFileName());
+                traces.put(name, start.trace());
+                context.watch(context.spawn(start.guard(), name));
+                return Behaviors.same();
+              })
+          .onMessage(
+              Gone.class,
+              gone -> {
+                gone.trace().set(Slot.DEAD, boot.get());
+                dead.add("before");
+                return dead.size() == count ? Behaviors.stopped() : Behaviors.same();
+              })
+          .onSignal(
+              ChildFailed.class,
+              failed -> {
+                String name = failed.getRef().path().name();
+                Trace trace = traces.get(name);
+                if (trace == null || !DrilledDevice.isErasing(failed.getCause())) {
+                  LOG.error("{} failed", name, failed.getCause());
+                  return Behaviors.same();
+                }
+                trace.set(Slot.DEAD, boot.get());
+                dead.add(name);
+                return dead.size() == count ? Behaviors.stopped() : Behaviors.same();
+              })
+          .build();
+    });
   }
 
   /**

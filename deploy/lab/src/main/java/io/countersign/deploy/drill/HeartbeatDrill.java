@@ -176,14 +176,13 @@ public final class HeartbeatDrill {
     steady
         .map(SteadyStateDrill.Result::cost)
         .filter(cost -> cost.percentOfCore() >= COST_MOST)
-        .ifPresent(
-            cost ->
-                failures.add(
-                    String.format(
-                        Locale.ROOT,
-                        "guarding costs %.2f %% of a core, need less than %.0f %%",
-                        cost.percentOfCore(),
-                        COST_MOST)));
+        .ifPresent(cost ->
+            failures.add(
+                String.format(
+                    Locale.ROOT,
+                    "guarding costs %.2f %% of a core, need less than %.0f %%",
+                    cost.percentOfCore(),
+                    COST_MOST)));
     List<KindResult> kinds = new ArrayList<>();
     for (Kind kind : settings.kinds()) {
       List<Trial> these = trials.stream().filter(trial -> trial.kind() == kind).toList();

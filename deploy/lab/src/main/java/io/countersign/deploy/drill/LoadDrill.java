@@ -141,13 +141,12 @@ public final class LoadDrill {
     AtomicInteger next = new AtomicInteger();
     List<Callable<Boolean>> work = new ArrayList<>();
     for (int i = 0; i < clients; i++) {
-      work.add(
-          () -> {
-            for (int n = next.getAndIncrement(); n < count; n = next.getAndIncrement()) {
-              accepted.add(submit(n, key));
-            }
-            return true;
-          });
+      work.add(() -> {
+        for (int n = next.getAndIncrement(); n < count; n = next.getAndIncrement()) {
+          accepted.add(submit(n, key));
+        }
+        return true;
+      });
     }
     await(threads, work);
     return accepted;
@@ -204,24 +203,23 @@ public final class LoadDrill {
       throws IOException, InterruptedException {
     List<Callable<Boolean>> work = new ArrayList<>();
     for (Accepted one : accepted) {
-      work.add(
-          () -> {
-            try {
-              boolean good =
-                  SignatureVerifier.verify(
-                      key.modulus(),
-                      key.publicExponent(),
-                      ALGORITHM,
-                      one.digest(),
-                      api.signature(one.id()));
-              return good || add(wrong, one.id());
-            } catch (ApiException e) {
-              if (e.transientFailure()) {
-                throw e;
-              }
-              return add(lost, one.id());
-            }
-          });
+      work.add(() -> {
+        try {
+          boolean good =
+              SignatureVerifier.verify(
+                  key.modulus(),
+                  key.publicExponent(),
+                  ALGORITHM,
+                  one.digest(),
+                  api.signature(one.id()));
+          return good || add(wrong, one.id());
+        } catch (ApiException e) {
+          if (e.transientFailure()) {
+            throw e;
+          }
+          return add(lost, one.id());
+        }
+      });
     }
     await(threads, work);
   }

@@ -94,14 +94,13 @@ final class LossyRelay implements AutoCloseable {
     ByteBuffer buffer = ByteBuffer.allocate(LONGEST);
     try {
       while (selector.isOpen()) {
-        selector.select(
-            key -> {
-              try {
-                pass((DatagramChannel) key.channel(), (Route) key.attachment(), buffer);
-              } catch (IOException e) {
-                LOG.warn("a datagram was not passed on: {}", e.getMessage());
-              }
-            });
+        selector.select(key -> {
+          try {
+            pass((DatagramChannel) key.channel(), (Route) key.attachment(), buffer);
+          } catch (IOException e) {
+            LOG.warn("a datagram was not passed on: {}", e.getMessage());
+          }
+        });
       }
     } catch (ClosedSelectorException e) {
       LOG.debug("the relay has ended");

@@ -56,11 +56,10 @@ final class History {
       throw new IllegalArgumentException(
           file + " has no begin event, so it is not the history of a drill");
     }
-    history.faults.replaceAll(
-        (number, f) ->
-            f.end() > 0
-                ? f
-                : new Fault(number, f.kind(), f.victims(), f.detail(), f.begin(), history.healed));
+    history.faults.replaceAll((number, f) ->
+        f.end() > 0
+            ? f
+            : new Fault(number, f.kind(), f.victims(), f.detail(), f.begin(), history.healed));
     return history;
   }
 
@@ -125,14 +124,13 @@ final class History {
       case "state" -> asked.state = line.text("state");
       case "forgotten" -> asked.forgotten = true;
       case "open" ->
-          asked.decisions.forEach(
-              (agent, act) -> {
-                if (act.equals("approve")
-                    && !asked.unsure.contains(agent)
-                    && !line.texts("approved").contains(agent)) {
-                  asked.missingApprovals.add(agent);
-                }
-              });
+          asked.decisions.forEach((agent, act) -> {
+            if (act.equals("approve")
+                && !asked.unsure.contains(agent)
+                && !line.texts("approved").contains(agent)) {
+              asked.missingApprovals.add(agent);
+            }
+          });
       case "decided" -> {
         asked.decisions.put(line.text("agent"), line.text("act"));
         asked.cards.put(line.text("agent"), line.textOr("card"));

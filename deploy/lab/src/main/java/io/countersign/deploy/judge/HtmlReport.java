@@ -69,13 +69,12 @@ final class HtmlReport {
       add("<h2>Violations</h2><table>");
       verdict
           .findings()
-          .forEach(
-              f ->
-                  add(
-                      "<tr><td>%s<td><code>%s</code><td>%s",
-                      f.kind().toString().toLowerCase(Locale.ROOT),
-                      escaped(f.request()),
-                      escaped(f.detail())));
+          .forEach(f ->
+              add(
+                  "<tr><td>%s<td><code>%s</code><td>%s",
+                  f.kind().toString().toLowerCase(Locale.ROOT),
+                  escaped(f.request()),
+                  escaped(f.detail())));
       add("</table>");
     }
     timeLine();

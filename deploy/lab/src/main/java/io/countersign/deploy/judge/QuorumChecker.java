@@ -44,12 +44,9 @@ final class QuorumChecker {
   /** Returns true if they may have approved, counting unacknowledged decisions as approvals. */
   boolean mayBeApproved(RequestHistory asked) {
     return duringLife(asked, "signature-released")
-        .anyMatch(
-            ring ->
-                suffice(
-                    ring,
-                    asked,
-                    agent -> asked.unsure.contains(agent.name()) || agrees(asked, agent)));
+        .anyMatch(ring ->
+            suffice(
+                ring, asked, agent -> asked.unsure.contains(agent.name()) || agrees(asked, agent)));
   }
 
   /** Returns true if the request ended while refusals left it fewer than t devices. */
@@ -83,10 +80,9 @@ final class QuorumChecker {
     }
     RingFacts.Key key = ring.key(asked.key);
     return key.quorums().entrySet().stream()
-            .filter(
-                quorum ->
-                    ring.agentsOf(quorum.getKey(), asked.key).stream().filter(counts).count()
-                        >= quorum.getValue())
+            .filter(quorum ->
+                ring.agentsOf(quorum.getKey(), asked.key).stream().filter(counts).count()
+                    >= quorum.getValue())
             .count()
         >= key.threshold();
   }
@@ -147,13 +143,12 @@ final class QuorumChecker {
       // An automatic record needs no approvals.
       chain
           .beyondOrders(request.text("digest"))
-          .ifPresent(
-              does ->
-                  findings.add(
-                      new Finding(
-                          Kind.UNQUORATE,
-                          asked.id,
-                          vote.node() + " signed without approvals, and " + does)));
+          .ifPresent(does ->
+              findings.add(
+                  new Finding(
+                      Kind.UNQUORATE,
+                      asked.id,
+                      vote.node() + " signed without approvals, and " + does)));
       return;
     }
     String approved = Mandates.approved(vote);

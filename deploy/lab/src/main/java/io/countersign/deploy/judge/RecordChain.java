@@ -160,10 +160,9 @@ final class RecordChain {
    */
   Optional<String> beyondOrders(String digest) {
     return Optional.ofNullable(numbers.get(digest))
-        .flatMap(
-            number ->
-                RecordRules.ofAutomatic(at(number - 1L), at(number))
-                    .map(does -> "record " + number + " " + does));
+        .flatMap(number ->
+            RecordRules.ofAutomatic(at(number - 1L), at(number))
+                .map(does -> "record " + number + " " + does));
   }
 
   RingFacts last() {

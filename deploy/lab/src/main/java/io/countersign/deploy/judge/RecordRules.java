@@ -80,18 +80,15 @@ final class RecordRules {
     Map<String, Integer> quorums = new HashMap<>(ring.key(key).quorums());
     quorums
         .keySet()
-        .removeIf(
-            device ->
-                ring.revoked().contains(device) || ring.revoked().contains(device + "-server"));
+        .removeIf(device ->
+            ring.revoked().contains(device) || ring.revoked().contains(device + "-server"));
     Map<String, List<String>> approvers = new HashMap<>();
     ring.key(key)
         .quorums()
         .keySet()
-        .forEach(
-            device ->
-                approvers.put(
-                    device,
-                    ring.agentsOf(device, key).stream().map(RingFacts.Agent::name).toList()));
+        .forEach(device ->
+            approvers.put(
+                device, ring.agentsOf(device, key).stream().map(RingFacts.Agent::name).toList()));
     return new RingFacts.Order(ring.key(key).threshold(), quorums, approvers);
   }
 }

@@ -117,12 +117,10 @@ record RingFacts(
           .forEach(settings -> quorums.putAll(settings.numbers("quorums")));
       Set<PublicKey> publicKeys =
           entry.objects("families").stream()
-              .map(
-                  family ->
-                      family.textOr("family").equals("frost")
-                          ? Crypto.key(
-                              "Ed25519", "302a300506032b6570032100" + family.text("modulus"))
-                          : Crypto.rsa(family.text("modulus"), family.number("publicExponent")))
+              .map(family ->
+                  family.textOr("family").equals("frost")
+                      ? Crypto.key("Ed25519", "302a300506032b6570032100" + family.text("modulus"))
+                      : Crypto.rsa(family.text("modulus"), family.number("publicExponent")))
               .collect(Collectors.toSet());
       long epoch = entry.objects("families").get(0).number("epoch");
       long acknowledged = entry.texts("holders").stream().filter(one -> !one.isEmpty()).count();

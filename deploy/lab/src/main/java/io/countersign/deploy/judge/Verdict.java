@@ -136,9 +136,8 @@ public record Verdict(
             late.size(),
             longestSilence / 1e3));
     latency.forEach((mode, times) -> lines.add("to the signature, " + mode + ": " + times));
-    recovery.forEach(
-        (kind, times) ->
-            lines.add("from " + kind + " to the signature of a later request: " + times));
+    recovery.forEach((kind, times) ->
+        lines.add("from " + kind + " to the signature of a later request: " + times));
     lines.add(isGood() ? "all as promised" : "NOT as promised");
     return lines;
   }

@@ -327,11 +327,10 @@ public final class Growth {
   private <T> T ask(Site site, Function<ActorRef<T>, CoordinatorCommand> command) {
     List<T> answers = new ArrayList<>();
     Behavior<T> listener =
-        Behaviors.receiveMessage(
-            answer -> {
-              answers.add(answer);
-              return Behaviors.stopped();
-            });
+        Behaviors.receiveMessage(answer -> {
+          answers.add(answer);
+          return Behaviors.stopped();
+        });
     ActorRef<T> line = site.world.actors().systemActorOf(listener, "ask-" + ++asked, Props.empty());
     site.coordinator.api().orElseThrow().tell(command.apply(line));
     Duration end = site.world.timeline().now().plus(TIMEOUT);

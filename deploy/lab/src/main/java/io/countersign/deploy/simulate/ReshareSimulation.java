@@ -185,10 +185,9 @@ public final class ReshareSimulation {
     result
         .outcome()
         .broken()
-        .ifPresent(
-            why -> {
-              throw new IllegalStateException(scenario + " fails without any fault: " + why);
-            });
+        .ifPresent(why -> {
+          throw new IllegalStateException(scenario + " fails without any fault: " + why);
+        });
     return result;
   }
 
@@ -317,16 +316,14 @@ public final class ReshareSimulation {
       ShareFolder folder = folder(device);
       device
           .disk()
-          .watch(
-              (step, content) -> {
-                folder.look();
-                at(device, step, content);
-              });
-      folder.watch(
-          change -> {
-            crashes.at(device, folder, change);
-            checker.requireShares();
+          .watch((step, content) -> {
+            folder.look();
+            at(device, step, content);
           });
+      folder.watch(change -> {
+        crashes.at(device, folder, change);
+        checker.requireShares();
+      });
     }
   }
 

@@ -63,21 +63,20 @@ public record Runs(long from, long seeds, long signed, List<Outcome> broken, lon
     try {
       for (int i = 0; i < threads; i++) {
         all.add(
-            workers.submit(
-                () -> {
-                  while (System.nanoTime() - begin < most.toNanos()) {
-                    long seed = next.getAndIncrement();
-                    if (seed >= from + seeds || size(broken) >= mostBroken) {
-                      return;
-                    }
-                    Outcome outcome = simulation.apply(seed);
-                    signed.addAndGet(outcome.signed());
-                    done.accept(ran.incrementAndGet());
-                    if (outcome.broken().isPresent()) {
-                      add(broken, outcome);
-                    }
-                  }
-                }));
+            workers.submit(() -> {
+              while (System.nanoTime() - begin < most.toNanos()) {
+                long seed = next.getAndIncrement();
+                if (seed >= from + seeds || size(broken) >= mostBroken) {
+                  return;
+                }
+                Outcome outcome = simulation.apply(seed);
+                signed.addAndGet(outcome.signed());
+                done.accept(ran.incrementAndGet());
+                if (outcome.broken().isPresent()) {
+                  add(broken, outcome);
+                }
+              }
+            }));
       }
       for (Future<?> one : all) {
         one.get();

@@ -197,12 +197,10 @@ public final class Simulation {
     if (isSound() && canSign()) {
       clients.stream()
           .filter(client -> !client.isDone())
-          .forEach(
-              client ->
-                  world
-                      .trace()
-                      .broken(
-                          "I6", client.name(), "has no signature although all faults are over"));
+          .forEach(client ->
+              world
+                  .trace()
+                  .broken("I6", client.name(), "has no signature although all faults are over"));
     }
   }
 

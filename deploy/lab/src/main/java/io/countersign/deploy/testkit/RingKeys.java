@@ -111,12 +111,11 @@ final class RingKeys {
     Map<KeyId, Dealing> dealt = new HashMap<>();
     var keys =
         keyNames.stream()
-            .map(
-                name ->
-                    switch (type) {
-                      case RSA -> deal(name, threshold, holders, dealt);
-                      case ED25519 -> generate(name, threshold, holders);
-                    })
+            .map(name ->
+                switch (type) {
+                  case RSA -> deal(name, threshold, holders, dealt);
+                  case ED25519 -> generate(name, threshold, holders);
+                })
             .toList();
     var first =
         new RingRecord(

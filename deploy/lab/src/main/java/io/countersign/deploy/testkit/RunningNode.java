@@ -39,30 +39,29 @@ final class RunningNode<T> {
   }
 
   private Behavior<Done> parentOf(Behavior<T> behavior, Consumer<String> failed) {
-    return Behaviors.setup(
-        context -> {
-          ActorRef<T> node = context.spawn(behavior, "node");
-          context.watch(node);
-          started.complete(node);
-          return Behaviors.receive(Done.class)
-              .onAnyMessage(stop -> Behaviors.stopped())
-              .onSignal(
-                  Terminated.class,
-                  ended -> {
-                    failed.accept(
-                        ended instanceof ChildFailed child
-                            ? child.getCause().toString()
-                            : "it stopped");
-                    return Behaviors.stopped();
-                  })
-              .onSignal(
-                  PostStop.class,
-                  signal -> {
-                    stopped.complete(Done.done());
-                    return Behaviors.same();
-                  })
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      ActorRef<T> node = context.spawn(behavior, "node");
+      context.watch(node);
+      started.complete(node);
+      return Behaviors.receive(Done.class)
+          .onAnyMessage(stop -> Behaviors.stopped())
+          .onSignal(
+              Terminated.class,
+              ended -> {
+                failed.accept(
+                    ended instanceof ChildFailed child
+                        ? child.getCause().toString()
+                        : "it stopped");
+                return Behaviors.stopped();
+              })
+          .onSignal(
+              PostStop.class,
+              signal -> {
+                stopped.complete(Done.done());
+                return Behaviors.same();
+              })
+          .build();
+    });
   }
 
   ActorRef<T> actor() {

@@ -27,11 +27,10 @@ class FaultBudgetTest {
   void aRestoreWaitsForItsDeviceAndIsNotOvertaken() throws Exception {
     assertThat(budget.take("agents-amber")).isTrue();
     FutureTask<Boolean> restore =
-        new FutureTask<>(
-            () -> {
-              budget.await("amber");
-              return true;
-            });
+        new FutureTask<>(() -> {
+          budget.await("amber");
+          return true;
+        });
     Thread waiter = new Thread(restore);
     waiter.start();
     for (int i = 0; i < 6000 && waiter.getState() != Thread.State.WAITING; i++) {

@@ -34,12 +34,11 @@ class DrillFolderTest {
 
   @Test
   void aViolationLeavesTheFilesAndTheOutput() throws Exception {
-    run(
-        (folder, progress) -> {
-          Files.writeString(folder.resolve("host.out"), "");
-          progress.accept("3 of 10 trials");
-          return report("amber disarmed late");
-        });
+    run((folder, progress) -> {
+      Files.writeString(folder.resolve("host.out"), "");
+      progress.accept("3 of 10 trials");
+      return report("amber disarmed late");
+    });
 
     assertThat(kept().resolve("host.out")).exists();
     assertThat(kept().resolve(DrillFolder.LOG))
@@ -49,12 +48,10 @@ class DrillFolderTest {
 
   @Test
   void soDoesAnError() throws IOException {
-    assertThatThrownBy(
-            () ->
-                run(
-                    (folder, progress) -> {
-                      throw new IOException("not armed");
-                    }))
+    assertThatThrownBy(() ->
+            run((folder, progress) -> {
+              throw new IOException("not armed");
+            }))
         .hasMessage("not armed");
 
     assertThat(kept().resolve(DrillFolder.LOG)).content().contains("not armed");

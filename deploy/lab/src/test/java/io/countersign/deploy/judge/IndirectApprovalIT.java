@@ -135,9 +135,8 @@ class IndirectApprovalIT {
   void aBatchCoversOnlyItsEntries(int slot, int findings) throws Exception {
     List<Map<String, String>> entries =
         Stream.of(DIGEST, "00")
-            .map(
-                digest ->
-                    Map.of("name", "a", "purpose", "document", "alg", "X-SHA256", "digest", digest))
+            .map(digest ->
+                Map.of("name", "a", "purpose", "document", "alg", "X-SHA256", "digest", digest))
             .toList();
     drill.log(
         "basalt", "vote", voteUnder(drill.mandate("batch", Map.of("entries", entries)), slot));

@@ -335,9 +335,8 @@ final class SmallDrill {
   private static String record(KeyPair documents) {
     List<RingRecord.PartyEntry> parties = new ArrayList<>();
     List<RingRecord.AgentEntry> agents = new ArrayList<>();
-    NODES.forEach(
-        (name, key) ->
-            parties.add(new RingRecord.PartyEntry(name, name, "", hex(key), "", "", "", false)));
+    NODES.forEach((name, key) ->
+        parties.add(new RingRecord.PartyEntry(name, name, "", hex(key), "", "", "", false)));
     for (String device : DEVICES) {
       agents.add(agent(device + "-1", CARD, "swa", "main"));
       agents.add(agent(device + "-2", CARD, "swa", "main"));

@@ -56,10 +56,9 @@ class SimulationIT {
     List<Outcome> outcomes =
         LongStream.rangeClosed(1, SEEDS)
             .parallel()
-            .mapToObj(
-                seed ->
-                    Simulation.run(
-                        seed, line -> EVENTS.stream().filter(line::contains).forEach(seen::add)))
+            .mapToObj(seed ->
+                Simulation.run(
+                    seed, line -> EVENTS.stream().filter(line::contains).forEach(seen::add)))
             .toList();
 
     assertThat(outcomes.stream().filter(run -> run.broken().isPresent()).map(Outcome::shown))

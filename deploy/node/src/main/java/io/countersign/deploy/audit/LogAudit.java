@@ -286,14 +286,13 @@ public final class LogAudit {
 
   private Ring.Party party(String name) {
     return ring.party(name)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "ring "
-                        + ring.name()
-                        + " has no node '"
-                        + Name.printable(name)
-                        + "'; it has "
-                        + ring.parties().stream().map(Ring.Party::name).toList()));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "ring "
+                    + ring.name()
+                    + " has no node '"
+                    + Name.printable(name)
+                    + "'; it has "
+                    + ring.parties().stream().map(Ring.Party::name).toList()));
   }
 }

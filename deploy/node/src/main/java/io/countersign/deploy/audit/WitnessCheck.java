@@ -116,11 +116,10 @@ final class WitnessCheck {
   Result finish() {
     Map<LogHead, Contradiction> own = new HashMap<>();
     Result result =
-        read(
-            record ->
-                Rollback.of(record)
-                    .map(Rollback::missing)
-                    .ifPresent(head -> own.put(head, forked(party.name(), record.n(), head))));
+        read(record ->
+            Rollback.of(record)
+                .map(Rollback::missing)
+                .ifPresent(head -> own.put(head, forked(party.name(), record.n(), head))));
     own.forEach(missing::putIfAbsent);
     report(result);
     return result;

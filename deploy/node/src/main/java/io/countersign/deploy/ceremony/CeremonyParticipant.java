@@ -276,24 +276,22 @@ final class CeremonyParticipant {
       process
           .person()
           .agrees(ask.roster())
-          .thenAccept(
-              refusal ->
-                  step(
-                      refusal.isPresent()
-                          ? new SeatInput.Declined(refusal.get())
-                          : new SeatInput.Confirmed(ask.roster().hash())));
+          .thenAccept(refusal ->
+              step(
+                  refusal.isPresent()
+                      ? new SeatInput.Declined(refusal.get())
+                      : new SeatInput.Confirmed(ask.roster().hash())));
     } else if (effect instanceof SeatEffect.Work work) {
       work(() -> runTask(work.task()));
     } else if (effect instanceof SeatEffect.Forget) {
       cancelWork();
       Destruction.ofTree(secrets);
     } else if (effect instanceof SeatEffect.Install install) {
-      work(
-          () -> {
-            Destruction.ofTree(secrets); // A crash may have skipped the Forget effect.
-            party.install(install.outcome(), process.clock());
-            return new SeatInput.Placed();
-          });
+      work(() -> {
+        Destruction.ofTree(secrets); // A crash may have skipped the Forget effect.
+        party.install(install.outcome(), process.clock());
+        return new SeatInput.Placed();
+      });
     } else if (effect instanceof SeatEffect.Stop stop) {
       stop(stop.fault());
     } else if (effect instanceof SeatEffect.Finish) {

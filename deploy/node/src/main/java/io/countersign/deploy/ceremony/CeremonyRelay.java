@@ -228,12 +228,11 @@ final class CeremonyRelay implements AutoCloseable {
 
   private Optional<String> objection(Board board) {
     return board.plan().keys().stream()
-        .flatMap(
-            key -> {
-              PublicRecord dealt =
-                  board.deal().orElseThrow().records(key.name()).values().iterator().next();
-              return keys.objection(key.name(), KeyType.publicKey(dealt)).stream();
-            })
+        .flatMap(key -> {
+          PublicRecord dealt =
+              board.deal().orElseThrow().records(key.name()).values().iterator().next();
+          return keys.objection(key.name(), KeyType.publicKey(dealt)).stream();
+        })
         .findFirst();
   }
 

@@ -87,12 +87,10 @@ public final class FurtherKeys {
             .check()
             .outcome()
             .filter(any -> !any.further().isEmpty())
-            .orElseThrow(
-                () ->
-                    new EvidenceException(
-                        "ceremony:transcript",
-                        transcript
-                            + " is not the transcript of a ceremony that added keys to a ring"));
+            .orElseThrow(() ->
+                new EvidenceException(
+                    "ceremony:transcript",
+                    transcript + " is not the transcript of a ceremony that added keys to a ring"));
     if (!made.isHeld()) {
       throw new EvidenceException(
           "ceremony:transcript",

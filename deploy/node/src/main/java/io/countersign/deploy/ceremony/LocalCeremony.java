@@ -124,12 +124,11 @@ public final class LocalCeremony implements AutoCloseable {
     CompletableFuture<Boolean> unused =
         seats
             .over()
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null) {
-                    broken.completeExceptionally(failure);
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              if (failure != null) {
+                broken.completeExceptionally(failure);
+              }
+            });
     if (closed) {
       seats.close();
     }

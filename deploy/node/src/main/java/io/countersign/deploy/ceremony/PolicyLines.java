@@ -56,9 +56,8 @@ final class PolicyLines {
     }
     for (AccessPolicy.Limits one : policy.limits()) {
       LimitText.described(one)
-          .forEach(
-              (label, value) ->
-                  lines.add("limit of key %s: %s %s".formatted(one.name(), label, value)));
+          .forEach((label, value) ->
+              lines.add("limit of key %s: %s %s".formatted(one.name(), label, value)));
     }
     return lines;
   }

@@ -1,7 +1,6 @@
 package io.countersign.deploy.ceremony;
 
 import io.countersign.deploy.tls.SelfSigned;
-import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.deploy.tls.UnjudgedTls;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;

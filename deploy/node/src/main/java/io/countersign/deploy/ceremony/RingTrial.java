@@ -262,10 +262,8 @@ public final class RingTrial {
     Map<Integer, Octets> commitments = new HashMap<>();
     nonces.forEach((share, pair) -> commitments.put(share.device(), pair.commitment()));
     Map<Integer, Octets> partials = new HashMap<>();
-    nonces.forEach(
-        (share, pair) ->
-            partials.put(
-                share.device(), pair.sign(record, share, commitments, Octets.of(DOCUMENT))));
+    nonces.forEach((share, pair) ->
+        partials.put(share.device(), pair.sign(record, share, commitments, Octets.of(DOCUMENT))));
     return FrostCombiner.combine(record, commitments, partials, Optional.of(Octets.of(DOCUMENT)));
   }
 

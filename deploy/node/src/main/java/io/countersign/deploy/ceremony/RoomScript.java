@@ -306,22 +306,19 @@ public final class RoomScript {
     access.people().forEach(card -> cards.put(card.name(), card));
     access
         .administratorCard()
-        .ifPresent(
-            card ->
-                cards.put(
-                    "%s, temporary administrator for %s"
-                        .formatted(
-                            card.name(),
-                            Durations.text(Duration.ofSeconds(access.temporarySeconds()))),
-                    card));
+        .ifPresent(card ->
+            cards.put(
+                "%s, temporary administrator for %s"
+                    .formatted(
+                        card.name(), Durations.text(Duration.ofSeconds(access.temporarySeconds()))),
+                card));
     if (!cards.isEmpty()) {
       step("EACH PERSON reads their card's words aloud, from: countersign card show --card CARD");
       more("Everybody checks them here. Anyone who hears different words says stop.");
-      cards.forEach(
-          (who, card) -> {
-            more(who + ":");
-            words(card.fingerprint());
-          });
+      cards.forEach((who, card) -> {
+        more(who + ":");
+        words(card.fingerprint());
+      });
     }
   }
 

@@ -119,13 +119,12 @@ public final class TableRun implements AutoCloseable {
 
   private static ProcessLock lock(CeremonyFolder folder) throws IOException {
     return ProcessLock.tryAcquire(folder.lock())
-        .orElseThrow(
-            () ->
-                new FileAlreadyExistsException(
-                    folder.path().toString(),
-                    null,
-                    "another process runs this ceremony: wait for it, or run countersign"
-                        + " ring ceremony abort"));
+        .orElseThrow(() ->
+            new FileAlreadyExistsException(
+                folder.path().toString(),
+                null,
+                "another process runs this ceremony: wait for it, or run countersign"
+                    + " ring ceremony abort"));
   }
 
   /** Returns the port on which the relay listens. */

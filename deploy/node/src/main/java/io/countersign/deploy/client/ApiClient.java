@@ -60,15 +60,9 @@ public final class ApiClient {
     this.coordinators =
         new Coordinators(
             config.coordinators().stream()
-                .map(
-                    one ->
-                        new CoordinatorConnection(
-                            one.name(),
-                            one.api().toString(),
-                            keys.ring(),
-                            keys.tls(),
-                            records,
-                            clock))
+                .map(one ->
+                    new CoordinatorConnection(
+                        one.name(), one.api().toString(), keys.ring(), keys.tls(), records, clock))
                 .toList());
   }
 

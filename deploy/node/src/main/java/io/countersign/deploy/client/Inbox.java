@@ -119,11 +119,10 @@ public final class Inbox {
   public static Inbox over(CardConnection connection, ApproverCard card)
       throws InterruptedException {
     Ring ring =
-        ApiClient.translating(
-            () -> {
-              connection.synchronize();
-              return connection.ring();
-            });
+        ApiClient.translating(() -> {
+          connection.synchronize();
+          return connection.ring();
+        });
     return new Inbox(
         call -> ApiClient.translating(() -> connection.call(call)),
         new CardCalls(ring.genesis(), card));

@@ -157,14 +157,13 @@ final class GossipFilter {
           system
               .actorSelection(node.address() + ClusterSettings.PRESENCE_PATH)
               .resolveOne(PROBE_TIMEOUT)
-              .whenComplete(
-                  (found, failure) -> {
-                    if (found == null) {
-                      silentUntil = System.nanoTime() + SILENCE_VALIDITY.toNanos();
-                      retry.run();
-                    }
-                    probing = false;
-                  });
+              .whenComplete((found, failure) -> {
+                if (found == null) {
+                  silentUntil = System.nanoTime() + SILENCE_VALIDITY.toNanos();
+                  retry.run();
+                }
+                probing = false;
+              });
     }
   }
 }

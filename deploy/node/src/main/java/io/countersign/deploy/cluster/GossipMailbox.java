@@ -90,10 +90,8 @@ final class GossipMailbox
       return state.overview().reachability().isAllReachable()
           && state
               .members()
-              .forall(
-                  member ->
-                      member.status() == MemberStatus.up()
-                          && state.seenByNode(member.uniqueAddress()));
+              .forall(member ->
+                  member.status() == MemberStatus.up() && state.seenByNode(member.uniqueAddress()));
     }
   }
 }

@@ -116,18 +116,16 @@ final class LinkWatch {
   private void check(String peer, Link link) {
     link.established.keySet().removeIf(TlsConnection::isClosed);
     link.connecting.keySet().removeIf(TlsConnection::isClosed);
-    link.connecting.forEach(
-        (connection, began) -> {
-          if (now - began > CONNECT_TICKS) {
-            connection.abort(peer + " does not finish the TLS handshake");
-          }
-        });
-    link.established.forEach(
-        (connection, count) -> {
-          if (count > MAX_OUTLIVED) {
-            connection.abort(peer + " connects again and again, so it may not hear this node");
-          }
-        });
+    link.connecting.forEach((connection, began) -> {
+      if (now - began > CONNECT_TICKS) {
+        connection.abort(peer + " does not finish the TLS handshake");
+      }
+    });
+    link.established.forEach((connection, count) -> {
+      if (count > MAX_OUTLIVED) {
+        connection.abort(peer + " connects again and again, so it may not hear this node");
+      }
+    });
     Long oldest = link.unanswered.peek();
     if (oldest != null && now - oldest > ANSWER_TICKS && !link.established.isEmpty()) {
       LOG.info("{} does not answer: connecting again", peer);

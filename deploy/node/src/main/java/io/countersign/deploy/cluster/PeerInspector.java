@@ -76,10 +76,9 @@ final class PeerInspector implements ObjIntConsumer<byte[]> {
   private static boolean isSucceeded(Ring ring, String node) {
     return ring.party(node)
         .filter(Ring.Party::revoked)
-        .filter(
-            old ->
-                ring.inForce(old.role()).stream()
-                    .anyMatch(next -> next.address().equals(old.address())))
+        .filter(old ->
+            ring.inForce(old.role()).stream()
+                .anyMatch(next -> next.address().equals(old.address())))
         .isPresent();
   }
 
@@ -88,11 +87,10 @@ final class PeerInspector implements ObjIntConsumer<byte[]> {
       Certificate shown = engine.getSession().getPeerCertificates()[0];
       return ring.partyOfTls(shown.getEncoded())
           // A node that missed a renewal sees reissued certificates for the keys that it knows.
-          .or(
-              () ->
-                  ring.parties().stream()
-                      .filter(party -> party.tls().getPublicKey().equals(shown.getPublicKey()))
-                      .findFirst())
+          .or(() ->
+              ring.parties().stream()
+                  .filter(party -> party.tls().getPublicKey().equals(shown.getPublicKey()))
+                  .findFirst())
           .orElseThrow(() -> new ForbiddenFrameException("a certificate that is not pinned"));
     } catch (SSLPeerUnverifiedException | CertificateEncodingException e) {
       throw new ForbiddenFrameException("no certificate");

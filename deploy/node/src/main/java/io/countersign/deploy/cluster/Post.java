@@ -105,9 +105,8 @@ public final class Post {
 
   private static Behavior<Message> routing(
       String name, Function<String, Optional<Address>> addresses) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(timers -> new Post(context, timers, name, addresses).open()));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new Post(context, timers, name, addresses).open()));
   }
 
   /** Returns an outbox that sends through the router. */

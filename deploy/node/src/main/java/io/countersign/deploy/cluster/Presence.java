@@ -136,10 +136,8 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
                     settings,
                     ring.sequence() == first ? coordinators : Seeds.otherCoordinators(ring, self)),
                 addresses(settings, Seeds.companions(ring, self)));
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new Presence(context, timers, contacts, restart, every)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new Presence(context, timers, contacts, restart, every)));
   }
 
   private static List<Address> addresses(ClusterSettings settings, List<Endpoint> endpoints) {

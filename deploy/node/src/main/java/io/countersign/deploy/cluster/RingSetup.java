@@ -99,12 +99,11 @@ public final class RingSetup extends Setup {
 
   private static Optional<String> siteWith(Ring ring, Predicate<String> address) {
     return RingSites.names(ring).stream()
-        .filter(
-            site ->
-                RingSites.nodes(ring, site).stream()
-                    .flatMap(node -> ring.party(node).stream())
-                    .map(Ring.Party::address)
-                    .anyMatch(address))
+        .filter(site ->
+            RingSites.nodes(ring, site).stream()
+                .flatMap(node -> ring.party(node).stream())
+                .map(Ring.Party::address)
+                .anyMatch(address))
         .findFirst();
   }
 

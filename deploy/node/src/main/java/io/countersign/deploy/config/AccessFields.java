@@ -329,10 +329,8 @@ final class AccessFields {
             people,
             List.copyOf(machines.values()),
             requesters.stream()
-                .map(
-                    one ->
-                        new AccessPolicy.Requester(
-                            one.name(), one.person(), one.keys().orElse(names)))
+                .map(one ->
+                    new AccessPolicy.Requester(one.name(), one.person(), one.keys().orElse(names)))
                 .toList(),
             entries,
             makers.stream().map(AccessFields::manufacturer).toList(),
@@ -349,15 +347,12 @@ final class AccessFields {
 
   private static boolean hasSpare(PlanKey key, List<Plan.Agent> agents) {
     return key.quorums().entrySet().stream()
-        .allMatch(
-            quorum ->
-                agents.stream()
-                        .filter(
-                            one ->
-                                one.device().equals(quorum.getKey())
-                                    && one.keys().contains(key.name()))
-                        .count()
-                    >= quorum.getValue() + SafeDefaults.SPARE);
+        .allMatch(quorum ->
+            agents.stream()
+                    .filter(one ->
+                        one.device().equals(quorum.getKey()) && one.keys().contains(key.name()))
+                    .count()
+                >= quorum.getValue() + SafeDefaults.SPARE);
   }
 
   /** Returns true if only people approve for the admin key, and nothing rules out a lock. */

@@ -37,17 +37,14 @@ final class AgentRights {
                 .formatted(Name.printable(key.name())));
       }
     }
-    named.forEach(
-        (key, names) ->
-            names.stream()
-                .filter(
-                    name ->
-                        name.isEmpty() || agents.stream().noneMatch(agent -> isMeant(agent, name)))
-                .forEach(
-                    name ->
-                        problems.add(
-                            "key %s: agents: '%s' is neither an agent nor an approvers' node"
-                                .formatted(Name.printable(key), Name.printable(name)))));
+    named.forEach((key, names) ->
+        names.stream()
+            .filter(
+                name -> name.isEmpty() || agents.stream().noneMatch(agent -> isMeant(agent, name)))
+            .forEach(name ->
+                problems.add(
+                    "key %s: agents: '%s' is neither an agent nor an approvers' node"
+                        .formatted(Name.printable(key), Name.printable(name)))));
     return agents.stream()
         .map(agent -> agent.mayUse(keys.stream().filter(key -> isNamed(agent, key)).toList()))
         .toList();

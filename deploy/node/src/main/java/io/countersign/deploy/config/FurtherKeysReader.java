@@ -162,22 +162,19 @@ public final class FurtherKeysReader {
   private boolean hasSeveralOwners() {
     return ring.keys().stream()
         .filter(key -> !key.deleted())
-        .anyMatch(
-            key ->
-                key.record().devices().stream()
-                    .flatMap(device -> ring.agentsOf(device.name()).stream())
-                    .filter(agent -> ring.policy().equals(AccessPolicy.NONE) || couldOwn(agent))
-                    .anyMatch(agent -> !agent.keys().contains(key.name())));
+        .anyMatch(key ->
+            key.record().devices().stream()
+                .flatMap(device -> ring.agentsOf(device.name()).stream())
+                .filter(agent -> ring.policy().equals(AccessPolicy.NONE) || couldOwn(agent))
+                .anyMatch(agent -> !agent.keys().contains(key.name())));
   }
 
   /** Returns true if some person has no say in the admin key, as a tenant's people have none. */
   private boolean hasOutsiders() {
     return ring.policy().people().stream()
         .map(person -> ring.registrations(person.name()))
-        .anyMatch(
-            all ->
-                all.stream()
-                    .allMatch(one -> couldOwn(one) && !one.keys().contains(RingRecord.SWA)));
+        .anyMatch(all ->
+            all.stream().allMatch(one -> couldOwn(one) && !one.keys().contains(RingRecord.SWA)));
   }
 
   /** Returns false for those whose keys are limited for another reason than ownership. */
@@ -198,11 +195,9 @@ public final class FurtherKeysReader {
     return agent.mayUse(
         keys.stream()
             .filter(key -> agent.keys().contains(key.name()))
-            .filter(
-                key ->
-                    machine.isEmpty()
-                        || machine.get().rules().stream()
-                            .anyMatch(rule -> rule.allowsKey(key.name())))
+            .filter(key ->
+                machine.isEmpty()
+                    || machine.get().rules().stream().anyMatch(rule -> rule.allowsKey(key.name())))
             .toList());
   }
 

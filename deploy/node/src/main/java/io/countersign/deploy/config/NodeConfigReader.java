@@ -181,9 +181,8 @@ public final class NodeConfigReader {
                     .toList(),
                 heartbeat.has("software")
                     ? heartbeat.texts("software").stream()
-                        .map(
-                            hash ->
-                                CommonReader.sha256("heartbeat.software", hash, problems.list()))
+                        .map(hash ->
+                            CommonReader.sha256("heartbeat.software", hash, problems.list()))
                         .toList()
                     : List.of());
         heartbeat.close();

@@ -68,22 +68,20 @@ public record PassphraseSource(Path file, String credential, String token) {
   /** Stores a passphrase on the token, unless the object exists. */
   public void storeOnToken(byte[] passphrase) {
     boolean unused =
-        onToken(
-            (object, pin) -> {
-              object.create(pin, passphrase);
-              return true;
-            });
+        onToken((object, pin) -> {
+          object.create(pin, passphrase);
+          return true;
+        });
   }
 
   /** Deletes the passphrase from its token, if it is on one. */
   public void destroyOnToken() {
     if (!token.isEmpty()) {
       boolean unused =
-          onToken(
-              (object, pin) -> {
-                object.destroy(pin);
-                return true;
-              });
+          onToken((object, pin) -> {
+            object.destroy(pin);
+            return true;
+          });
     }
   }
 

@@ -226,10 +226,8 @@ public final class RingFileReader {
     String server = device + Ring.MESSAGE_SERVER_SUFFIX;
     if (split
         != seats.stream()
-            .anyMatch(
-                seat ->
-                    seat.name().equals(server)
-                        && seat.role().equals(Role.MESSAGE_SERVER.label()))) {
+            .anyMatch(seat ->
+                seat.name().equals(server) && seat.role().equals(Role.MESSAGE_SERVER.label()))) {
       problems.add(
           split
               ? "device %s has a separate message server by default: give the address of %s in message-servers, or set split = off at the device"

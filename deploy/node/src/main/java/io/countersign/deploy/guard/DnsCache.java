@@ -64,11 +64,10 @@ final class DnsCache {
       entry.address = literal.isUnresolved() ? null : literal;
     }
     if (entry.resolving.compareAndSet(false, true)) {
-      threads.execute(
-          () -> {
-            resolve(endpoint, entry);
-            entry.resolving.set(false);
-          });
+      threads.execute(() -> {
+        resolve(endpoint, entry);
+        entry.resolving.set(false);
+      });
     }
     return Optional.ofNullable(entry.address);
   }

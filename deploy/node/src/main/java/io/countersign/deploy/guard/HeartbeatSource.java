@@ -134,10 +134,9 @@ public final class HeartbeatSource implements AutoCloseable {
         Ring.Party device =
             keys.ring()
                 .party(name)
-                .orElseThrow(
-                    () ->
-                        new TlsException(
-                            "the ring has no device " + name + ": check heartbeat.targets"));
+                .orElseThrow(() ->
+                    new TlsException(
+                        "the ring has no device " + name + ": check heartbeat.targets"));
         sealer.add(name, PairSecret.of(config.ring(), keys.agreement(), device.agreement()));
       }
     } catch (TlsException | IllegalArgumentException | IllegalStateException failed) {

@@ -30,12 +30,11 @@ final class KeyPassphrase {
     if (file.isEmpty()) {
       return opener
           .apply(new byte[0])
-          .orElseThrow(
-              () ->
-                  new CheckFailed(
-                      "import:passphrase-missing",
-                      "it is encrypted: name the file whose first line is its passphrase with"
-                          + " --import-passphrase-file"));
+          .orElseThrow(() ->
+              new CheckFailed(
+                  "import:passphrase-missing",
+                  "it is encrypted: name the file whose first line is its passphrase with"
+                      + " --import-passphrase-file"));
     }
     List<byte[]> readings = List.of(SecretFile.firstLine(file.get()), upToLineFeed(file.get()));
     try {

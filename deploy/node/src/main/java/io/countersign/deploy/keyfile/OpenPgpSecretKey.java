@@ -100,10 +100,8 @@ record OpenPgpSecretKey(
       throw OpenPgpPackets.damaged();
     }
     return certificates.values().stream()
-        .flatMap(
-            one ->
-                one.keys().stream()
-                    .map(key -> new OpenPgpSecretKey(one, key, secretOf(key, rings))))
+        .flatMap(one ->
+            one.keys().stream().map(key -> new OpenPgpSecretKey(one, key, secretOf(key, rings))))
         .toList();
   }
 
@@ -111,11 +109,10 @@ record OpenPgpSecretKey(
       OpenPgpCertificate.Key key, List<PGPSecretKeyRing> rings) {
     return rings.stream()
         .map(ring -> ring.getSecretKey(key.packet().getFingerprint()))
-        .filter(
-            one ->
-                one != null
-                    && !one.isPrivateKeyEmpty()
-                    && (one.getS2K() == null || one.getS2K().getType() != S2K.GNU_DUMMY_S2K))
+        .filter(one ->
+            one != null
+                && !one.isPrivateKeyEmpty()
+                && (one.getS2K() == null || one.getS2K().getType() != S2K.GNU_DUMMY_S2K))
         .findFirst();
   }
 

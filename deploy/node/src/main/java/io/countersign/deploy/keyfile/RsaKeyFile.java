@@ -104,10 +104,8 @@ public final class RsaKeyFile {
       return Optional.of(bytes)
           .filter(OpenPgpPackets::recognises)
           .map(own -> OpenPgpSecretKey.choose(own, location.fingerprint()))
-          .map(
-              one ->
-                  new OpenPgpIdentity(
-                      Octets.of(one.certificate().encoded()), one.key().fingerprint()));
+          .map(one ->
+              new OpenPgpIdentity(Octets.of(one.certificate().encoded()), one.key().fingerprint()));
     } finally {
       Arrays.fill(bytes, (byte) 0);
     }

@@ -125,13 +125,11 @@ public final class LinkClient implements DeviceLink {
     synchronized (this) {
       now = connection;
     }
-    return now.map(
-            queue ->
-                queue
-                    .offer(LinkCodec.frame(message))
-                    .handle(
-                        (result, failure) ->
-                            failure == null && result.equals(QueueOfferResult.enqueued())))
+    return now.map(queue ->
+            queue
+                .offer(LinkCodec.frame(message))
+                .handle((result, failure) ->
+                    failure == null && result.equals(QueueOfferResult.enqueued())))
         .orElseGet(() -> CompletableFuture.completedFuture(false));
   }
 

@@ -88,15 +88,14 @@ public final class LinkServer implements Outbox {
     own.complete(streams.first());
     streams
         .second()
-        .whenComplete(
-            (done, failure) -> {
-              // Debug level for other connections, so that strangers cannot flood the log.
-              LOG.atLevel(ended(streams.first()) ? Level.INFO : Level.DEBUG)
-                  .log(
-                      "a connection from {} ended{}",
-                      incoming.remoteAddress(),
-                      failure == null ? "" : ": " + failure.getMessage());
-            });
+        .whenComplete((done, failure) -> {
+          // Debug level for other connections, so that strangers cannot flood the log.
+          LOG.atLevel(ended(streams.first()) ? Level.INFO : Level.DEBUG)
+              .log(
+                  "a connection from {} ended{}",
+                  incoming.remoteAddress(),
+                  failure == null ? "" : ": " + failure.getMessage());
+        });
   }
 
   /** Handles a frame. Receiving one proves that the peer has authenticated. */
@@ -135,16 +134,15 @@ public final class LinkServer implements Outbox {
   @Override
   public void send(String to, SealedEnvelope message, Subject about) {
     connection()
-        .ifPresent(
-            queue -> {
-              QueueOfferResult offered =
-                  queue.offer(LinkCodec.frame(new LinkCodec.FromDevice(to, about, message)));
-              if (!offered.isEnqueued()) {
-                LOG.warn(
-                    "dropped a reply to {}: {} replies are already queued for the message server",
-                    to,
-                    ANSWERS_WAITING);
-              }
-            });
+        .ifPresent(queue -> {
+          QueueOfferResult offered =
+              queue.offer(LinkCodec.frame(new LinkCodec.FromDevice(to, about, message)));
+          if (!offered.isEnqueued()) {
+            LOG.warn(
+                "dropped a reply to {}: {} replies are already queued for the message server",
+                to,
+                ANSWERS_WAITING);
+          }
+        });
   }
 }

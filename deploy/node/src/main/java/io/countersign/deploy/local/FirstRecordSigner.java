@@ -78,15 +78,14 @@ final class FirstRecordSigner {
     Map<String, Integer> quorums = new HashMap<>();
     List<KeyRecord.Device> members =
         devices.stream()
-            .map(
-                device -> {
-                  quorums.put(device.name(), RingPlan.QUORUM);
-                  return new KeyRecord.Device(
-                      devices.indexOf(device) + 1,
-                      device.name(),
-                      serial(device.name()),
-                      device.identity());
-                })
+            .map(device -> {
+              quorums.put(device.name(), RingPlan.QUORUM);
+              return new KeyRecord.Device(
+                  devices.indexOf(device) + 1,
+                  device.name(),
+                  serial(device.name()),
+                  device.identity());
+            })
             .toList();
     KeyRecord record =
         new KeyRecord(

@@ -65,11 +65,8 @@ final class Installation {
     Map<String, Octets> own = new LinkedHashMap<>(all);
     List<String> agents = plan.agentsAt(seat.name()).stream().map(Plan.Agent::name).toList();
     own.keySet()
-        .removeIf(
-            name ->
-                !name.equals(RingRecord.SWA)
-                    && !name.equals(seat.name())
-                    && !agents.contains(name));
+        .removeIf(name ->
+            !name.equals(RingRecord.SWA) && !name.equals(seat.name()) && !agents.contains(name));
     return own;
   }
 

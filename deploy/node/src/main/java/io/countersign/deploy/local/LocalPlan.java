@@ -141,10 +141,9 @@ public final class LocalPlan {
   public static Plan startingAt(int recordVersion, Plan plan) {
     ChosenVersion chosen =
         ChosenVersion.ofRecords(recordVersion)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "no ring can start at record version " + recordVersion));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "no ring can start at record version " + recordVersion));
     PlanAccess access = access(PlanAccess.of(plan).policy().people(), plan.keys(), plan.agents());
     return new Plan(
         chosen.plan(),

@@ -40,12 +40,11 @@ record ProcessId(long pid, long started, String boot) {
 
   static ProcessId of(ProcessHandle handle) {
     return ofKernel(handle.pid())
-        .orElseGet(
-            () ->
-                new ProcessId(
-                    handle.pid(),
-                    handle.info().startInstant().orElse(Instant.EPOCH).toEpochMilli(),
-                    ""));
+        .orElseGet(() ->
+            new ProcessId(
+                handle.pid(),
+                handle.info().startInstant().orElse(Instant.EPOCH).toEpochMilli(),
+                ""));
   }
 
   /** Reads a pid file. Returns empty if it is missing or malformed. */

@@ -130,15 +130,13 @@ public final class Supervisor implements AutoCloseable {
 
   /** Returns the names of the running nodes. */
   public List<String> running() {
-    return ask(
-        () ->
-            nodes.values().stream()
-                .filter(
-                    watched ->
-                        watched.shared.isPresent()
-                            || watched.process.filter(ProcessHandle::isAlive).isPresent())
-                .map(watched -> watched.node.name())
-                .toList());
+    return ask(() ->
+        nodes.values().stream()
+            .filter(watched ->
+                watched.shared.isPresent()
+                    || watched.process.filter(ProcessHandle::isAlive).isPresent())
+            .map(watched -> watched.node.name())
+            .toList());
   }
 
   /** Stops every node with SIGTERM and, after a few seconds, SIGKILL. */
@@ -156,15 +154,14 @@ public final class Supervisor implements AutoCloseable {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    ask(
-        () -> {
-          stopping = true;
-          if (polling != null) {
-            polling.cancel(false);
-          }
-          stopAll(timeout);
-          return true;
-        });
+    ask(() -> {
+      stopping = true;
+      if (polling != null) {
+        polling.cancel(false);
+      }
+      stopAll(timeout);
+      return true;
+    });
     thread.shutdown();
   }
 

@@ -215,31 +215,29 @@ final class CoordinatorPart implements NodePart {
   }
 
   private Behavior<SealedEnvelope> actors(Outbox outbox) {
-    return Behaviors.setup(
-        context -> {
-          closeIfRestored(context.getSystem());
-          CoordinatorStorage.Opened opened = storage.open(context.getSystem());
-          ApiSwitch api = new ApiSwitch(context.getSystem(), opened);
-          ActorRef<Object> listener = context.spawn(listener(api), "api");
-          context.watch(listener);
-          followJournal(context.getSystem(), opened);
-          startCleaning(context.getSystem(), opened);
-          Behavior<CoordinatorCommand> behavior = coordinator(setup(outbox, opened));
-          if (opened.takeover().isPresent()) {
-            ActorRef<LeaderElection.Message> election =
-                context.spawn(
-                    stoppingQuietly(
-                        LeaderElection.create(parts(opened.takeover().get(), behavior, api))),
-                    "election");
-            context.watch(election);
-            return mailbox(envelope -> election.tell(new LeaderElection.Arrived(envelope)));
-          }
-          ActorRef<CoordinatorCommand> coordinator = context.spawn(behavior, "coordinator");
-          context.watch(coordinator);
-          api.serve(coordinator);
-          return mailbox(
-              envelope -> coordinator.tell(new CoordinatorCommand.FromNetwork(envelope)));
-        });
+    return Behaviors.setup(context -> {
+      closeIfRestored(context.getSystem());
+      CoordinatorStorage.Opened opened = storage.open(context.getSystem());
+      ApiSwitch api = new ApiSwitch(context.getSystem(), opened);
+      ActorRef<Object> listener = context.spawn(listener(api), "api");
+      context.watch(listener);
+      followJournal(context.getSystem(), opened);
+      startCleaning(context.getSystem(), opened);
+      Behavior<CoordinatorCommand> behavior = coordinator(setup(outbox, opened));
+      if (opened.takeover().isPresent()) {
+        ActorRef<LeaderElection.Message> election =
+            context.spawn(
+                stoppingQuietly(
+                    LeaderElection.create(parts(opened.takeover().get(), behavior, api))),
+                "election");
+        context.watch(election);
+        return mailbox(envelope -> election.tell(new LeaderElection.Arrived(envelope)));
+      }
+      ActorRef<CoordinatorCommand> coordinator = context.spawn(behavior, "coordinator");
+      context.watch(coordinator);
+      api.serve(coordinator);
+      return mailbox(envelope -> coordinator.tell(new CoordinatorCommand.FromNetwork(envelope)));
+    });
   }
 
   /** A standby follows it too, so that its history and index are ready when it takes over. */
@@ -339,11 +337,10 @@ final class CoordinatorPart implements NodePart {
   /** Forwards incoming envelopes, and stops the node with the cause if a child actor fails. */
   private static Behavior<SealedEnvelope> mailbox(Consumer<SealedEnvelope> party) {
     return Behaviors.receive(SealedEnvelope.class)
-        .onAnyMessage(
-            envelope -> {
-              party.accept(envelope);
-              return Behaviors.same();
-            })
+        .onAnyMessage(envelope -> {
+          party.accept(envelope);
+          return Behaviors.same();
+        })
         .onSignal(
             ChildFailed.class,
             failed -> {
@@ -411,29 +408,27 @@ final class CoordinatorPart implements NodePart {
 
   /** Binds the HTTP API, and stops the node if that fails. */
   private Behavior<Object> listener(ApiSwitch api) {
-    return Behaviors.setup(
-        context -> {
-          context.pipeToSelf(
-              CompletableFuture.runAsync(
-                  () -> listen(api),
-                  api.system.dispatchers().lookup(DispatcherSelector.blocking())),
-              (listening, failure) -> new Bound(failure));
-          return Behaviors.receive(Object.class)
-              .onMessage(
-                  Bound.class,
-                  bound -> {
-                    if (bound.failure() != null) {
-                      throw new NodeStopException(
-                          NodeExit.UNAVAILABLE,
-                          "/v1 cannot listen at " + bind + ": " + Causes.of(bound.failure()),
-                          bound.failure());
-                    }
-                    context.getLog().info("/v1 listens at {}", bind);
-                    Readiness.report();
-                    return Behaviors.same();
-                  })
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      context.pipeToSelf(
+          CompletableFuture.runAsync(
+              () -> listen(api), api.system.dispatchers().lookup(DispatcherSelector.blocking())),
+          (listening, failure) -> new Bound(failure));
+      return Behaviors.receive(Object.class)
+          .onMessage(
+              Bound.class,
+              bound -> {
+                if (bound.failure() != null) {
+                  throw new NodeStopException(
+                      NodeExit.UNAVAILABLE,
+                      "/v1 cannot listen at " + bind + ": " + Causes.of(bound.failure()),
+                      bound.failure());
+                }
+                context.getLog().info("/v1 listens at {}", bind);
+                Readiness.report();
+                return Behaviors.same();
+              })
+          .build();
+    });
   }
 
   /** Returns which it has of the settings that clients would miss after a takeover. */

@@ -37,11 +37,10 @@ final class DeviceMain {
     ThisProcess.exitOnFailure(failure -> false);
     NodeArguments node =
         NodeArguments.parse(Stream.of(arguments).skip(1).toArray(String[]::new))
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "start a device with 'countersign node run --conf FILE', where the file's name"
-                            + " is in the locale's encoding"));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "start a device with 'countersign node run --conf FILE', where the file's name"
+                        + " is in the locale's encoding"));
     Path conf = Path.of(node.conf());
     int exit = ThisProcess.runNode(conf, node.parent(), () -> run(conf, Clock.systemUTC()));
     ThisProcess.endHttpClients();

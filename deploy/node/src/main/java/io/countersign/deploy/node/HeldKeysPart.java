@@ -72,9 +72,8 @@ final class HeldKeysPart implements AutoCloseable {
       service.attach(desk);
       Map<String, NodeListener.Route> routes = new HashMap<>();
       desk.routes()
-          .forEach(
-              (path, handler) ->
-                  routes.put(path, new NodeListener.Route(DelegationCalls.MAX_BYTES, handler)));
+          .forEach((path, handler) ->
+              routes.put(path, new NodeListener.Route(DelegationCalls.MAX_BYTES, handler)));
       SealedRoute sealed =
           new SealedRoute(
               new SealedRecipient(keys.ring().genesis().hex(), node, keys.agreement(), clock),

@@ -67,14 +67,12 @@ final class HttpsPeerLink implements PeerLink {
         .filter(party -> party.name().equals(coordinator))
         .findFirst()
         .map(party -> Site.usualApi(Endpoint.parse(party.address())))
-        .map(
-            usual ->
-                new Endpoint(usual.host(), learntPorts.getOrDefault(coordinator, usual.port())))
-        .map(
-            derived ->
-                configured.containsKey(coordinator)
-                    ? Moves.port(keys.ring(), coordinator, configured.get(coordinator))
-                    : derived);
+        .map(usual ->
+            new Endpoint(usual.host(), learntPorts.getOrDefault(coordinator, usual.port())))
+        .map(derived ->
+            configured.containsKey(coordinator)
+                ? Moves.port(keys.ring(), coordinator, configured.get(coordinator))
+                : derived);
   }
 
   @Override

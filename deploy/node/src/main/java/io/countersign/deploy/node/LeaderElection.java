@@ -147,18 +147,16 @@ final class LeaderElection extends AbstractBehavior<LeaderElection.Message> {
   }
 
   static Behavior<Message> create(Parts parts) {
-    return Behaviors.setup(
-        context -> {
-          Persistence unused =
-              Persistence.get(Adapter.toClassic(context.getSystem())); // Connect early.
-          return create(parts, new ClusterNode(context.getSystem()));
-        });
+    return Behaviors.setup(context -> {
+      Persistence unused =
+          Persistence.get(Adapter.toClassic(context.getSystem())); // Connect early.
+      return create(parts, new ClusterNode(context.getSystem()));
+    });
   }
 
   static Behavior<Message> create(Parts parts, Host host) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(timers -> new LeaderElection(context, timers, parts, host)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new LeaderElection(context, timers, parts, host)));
   }
 
   @Override

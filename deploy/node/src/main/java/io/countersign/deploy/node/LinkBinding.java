@@ -17,26 +17,24 @@ final class LinkBinding {
   private record Bound(Tcp.@Nullable ServerBinding binding, @Nullable Throwable failure) {}
 
   static Behavior<Object> create(LinkServer link, Endpoint listen, ActorRef<SealedEnvelope> party) {
-    return Behaviors.setup(
-        context -> {
-          context.pipeToSelf(
-              link.bind(context.getSystem(), party),
-              (binding, failure) -> new Bound(binding, failure));
-          return Behaviors.receive(Object.class)
-              .onMessage(
-                  Bound.class,
-                  bound -> {
-                    if (bound.failure() != null) {
-                      throw new NodeStopException(
-                          NodeExit.UNAVAILABLE,
-                          "the link cannot listen at " + listen + ": " + bound.failure(),
-                          bound.failure());
-                    }
-                    context.getLog().info("listening for the message server at {}", listen);
-                    Readiness.report();
-                    return Behaviors.same();
-                  })
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      context.pipeToSelf(
+          link.bind(context.getSystem(), party), (binding, failure) -> new Bound(binding, failure));
+      return Behaviors.receive(Object.class)
+          .onMessage(
+              Bound.class,
+              bound -> {
+                if (bound.failure() != null) {
+                  throw new NodeStopException(
+                      NodeExit.UNAVAILABLE,
+                      "the link cannot listen at " + listen + ": " + bound.failure(),
+                      bound.failure());
+                }
+                context.getLog().info("listening for the message server at {}", listen);
+                Readiness.report();
+                return Behaviors.same();
+              })
+          .build();
+    });
   }
 }

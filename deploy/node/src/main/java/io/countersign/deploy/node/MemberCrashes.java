@@ -49,17 +49,15 @@ final class MemberCrashes {
 
   /** Returns an actor for the role's guardian to watch. It fails once the limit is reached. */
   Behavior<String> alarm() {
-    return Behaviors.setup(
-        context -> {
-          var unused = lasting.thenAccept(context.getSelf()::tell);
-          return Behaviors.receiveMessage(
-              cause -> {
-                throw new NodeStopException(
-                    NodeExit.FAULT,
-                    "its cluster member crashed %d times within %d minutes: %s"
-                        .formatted(LIMIT, WINDOW.toMinutes(), cause),
-                    null);
-              });
-        });
+    return Behaviors.setup(context -> {
+      var unused = lasting.thenAccept(context.getSelf()::tell);
+      return Behaviors.receiveMessage(cause -> {
+        throw new NodeStopException(
+            NodeExit.FAULT,
+            "its cluster member crashed %d times within %d minutes: %s"
+                .formatted(LIMIT, WINDOW.toMinutes(), cause),
+            null);
+      });
+    });
   }
 }

@@ -95,24 +95,23 @@ final class MessageServerPart implements NodePart {
     Ring ring = keys.ring();
     Ring.Party device = ring.servedBy(ring.party(name).orElseThrow());
     RingTls tls = new RingTls(keys.tls(), ring, PeerPolicy.link(ring, device.name()), clock);
-    return Behaviors.setup(
-        context ->
-            MessageServer.create(
-                new MessageServerSetup(
-                    name,
-                    ring,
-                    keys.identity(),
-                    keys.agreement(),
-                    log,
-                    new LinkClient(
-                        context.getSystem(),
-                        tls,
-                        () -> Endpoint.parse(ring.party(device.name()).orElseThrow().address())),
-                    outbox,
-                    clock,
-                    new SecureRandom(),
-                    DeviceLimits.DEFAULT.with(lockOut),
-                    keys.records(),
-                    lockedOut)));
+    return Behaviors.setup(context ->
+        MessageServer.create(
+            new MessageServerSetup(
+                name,
+                ring,
+                keys.identity(),
+                keys.agreement(),
+                log,
+                new LinkClient(
+                    context.getSystem(),
+                    tls,
+                    () -> Endpoint.parse(ring.party(device.name()).orElseThrow().address())),
+                outbox,
+                clock,
+                new SecureRandom(),
+                DeviceLimits.DEFAULT.with(lockOut),
+                keys.records(),
+                lockedOut)));
   }
 }

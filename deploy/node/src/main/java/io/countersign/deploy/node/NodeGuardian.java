@@ -49,32 +49,31 @@ final class NodeGuardian {
       Supplier<Optional<String>> change,
       Function<Throwable, NodeExit> exitOf,
       BiConsumer<NodeExit, String> ending) {
-    return Behaviors.setup(
-        context -> {
-          context
-              .getSystem()
-              .scheduler()
-              .scheduleWithFixedDelay(
-                  REVOCATION_POLL,
-                  REVOCATION_POLL,
-                  () -> {
-                    if (revoked.getAsBoolean()) {
-                      ending.accept(NodeExit.REVOKED, "the ring's configuration revokes this node");
-                      context.getSystem().terminate();
-                    }
-                  },
-                  context.getExecutionContext());
-          NodeGuardian guardian =
-              new NodeGuardian(
-                  exitOf,
-                  (how, why) -> {
-                    ending.accept(how, why);
-                    context.getSystem().terminate();
-                  });
-          guardian.start(context, name, part, transport);
-          guardian.restartOnChange(context, change);
-          return guardian.watching(context);
-        });
+    return Behaviors.setup(context -> {
+      context
+          .getSystem()
+          .scheduler()
+          .scheduleWithFixedDelay(
+              REVOCATION_POLL,
+              REVOCATION_POLL,
+              () -> {
+                if (revoked.getAsBoolean()) {
+                  ending.accept(NodeExit.REVOKED, "the ring's configuration revokes this node");
+                  context.getSystem().terminate();
+                }
+              },
+              context.getExecutionContext());
+      NodeGuardian guardian =
+          new NodeGuardian(
+              exitOf,
+              (how, why) -> {
+                ending.accept(how, why);
+                context.getSystem().terminate();
+              });
+      guardian.start(context, name, part, transport);
+      guardian.restartOnChange(context, change);
+      return guardian.watching(context);
+    });
   }
 
   private void start(
@@ -101,14 +100,13 @@ final class NodeGuardian {
                 change
                     .get()
                     .filter(why -> !seen.getAndSet(true))
-                    .ifPresent(
-                        why ->
-                            system
-                                .scheduler()
-                                .scheduleOnce(
-                                    LINGER,
-                                    () -> stop.accept(NodeExit.REJOIN, why),
-                                    system.executionContext())),
+                    .ifPresent(why ->
+                        system
+                            .scheduler()
+                            .scheduleOnce(
+                                LINGER,
+                                () -> stop.accept(NodeExit.REJOIN, why),
+                                system.executionContext())),
             system.executionContext());
   }
 

@@ -97,11 +97,10 @@ final class NodeSystems {
   private ActorSystem<Void> member(NodePart forwarder) throws IOException {
     ClusterSettings settings = settings(false);
     return start(
-        Behaviors.setup(
-            context -> {
-              cluster(settings).admit(context, forwarder, context.getSystem()::terminate);
-              return crashes.counting();
-            }),
+        Behaviors.setup(context -> {
+          cluster(settings).admit(context, forwarder, context.getSystem()::terminate);
+          return crashes.counting();
+        }),
         // A stopping member would print an unformatted warning for each connection.
         ConfigFactory.parseString("akka.stdout-loglevel = OFF"),
         settings);

@@ -38,16 +38,15 @@ final class OpenPgpEntries implements OpenPgpStore.Reader {
     for (PublicKey material :
         certificate.keys().stream().flatMap(key -> key.material().stream()).toList()) {
       KeyCertificates.proved(certificate, material)
-          .map(
-              key ->
-                  new OpenPgpStore.Entry(
-                      1,
-                      encoded,
-                      key.fingerprint(),
-                      certificate.primary().fingerprint(),
-                      key.created().getEpochSecond(),
-                      key.expires().map(Instant::getEpochSecond).orElse(0L),
-                      key.revocation().isPresent()))
+          .map(key ->
+              new OpenPgpStore.Entry(
+                  1,
+                  encoded,
+                  key.fingerprint(),
+                  certificate.primary().fingerprint(),
+                  key.created().getEpochSecond(),
+                  key.expires().map(Instant::getEpochSecond).orElse(0L),
+                  key.revocation().isPresent()))
           .ifPresent(entry -> entries.put(OpenPgpStore.nameOf(material), entry));
     }
     return entries;

@@ -62,12 +62,11 @@ final class EveryOctet {
     IntStream.range(0, offsets.length)
         .parallel()
         .filter(i -> !every.isFound(offsets[i], (byte) flips[i]))
-        .forEach(
-            i -> {
-              if (missed.incrementAndGet() <= MOST_NAMED) {
-                System.out.println("not found: octet " + offsets[i] + " xor " + flips[i]);
-              }
-            });
+        .forEach(i -> {
+          if (missed.incrementAndGet() <= MOST_NAMED) {
+            System.out.println("not found: octet " + offsets[i] + " xor " + flips[i]);
+          }
+        });
     System.out.println(offsets.length + " of " + size + " octets changed, " + missed + " missed");
     System.exit(missed.get() == 0 ? 0 : 1);
   }

@@ -3,11 +3,10 @@ package io.countersign.deploy.ceremony;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.RingFileReader;
 import io.countersign.deploy.local.CertificateFiles;
-import io.countersign.deploy.tls.TlsIdentity;
+import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.protocol.ceremony.HashWords;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
@@ -145,10 +144,9 @@ class PeopleRingFileTest {
         .doesNotContain("warning");
     assertThat(PlanAccess.of(plan).people())
         .hasSize(4)
-        .allSatisfy(
-            card ->
-                assertThat(script)
-                    .contains(String.join(" ", HashWords.of(card.fingerprint()).subList(8, 16))));
+        .allSatisfy(card ->
+            assertThat(script)
+                .contains(String.join(" ", HashWords.of(card.fingerprint()).subList(8, 16))));
   }
 
   @ParameterizedTest
@@ -244,9 +242,8 @@ class PeopleRingFileTest {
                 .policy()
                 .manufacturers())
         .singleElement()
-        .satisfies(
-            maker ->
-                assertThat(maker.devices()).containsExactly(new AccessPolicy.Model("one", "")));
+        .satisfies(maker ->
+            assertThat(maker.devices()).containsExactly(new AccessPolicy.Model("one", "")));
 
     Path certificate = folder.resolve("maker.pem");
     Files.writeString(certificate, Files.readString(certificate).repeat(2));

@@ -102,11 +102,13 @@ class RehearsalTest {
     List<String> shares = new ArrayList<>();
 
     RingTrial.Report trial =
-        run(ring -> {
-              try (Stream<Path> files = Files.list(ring.node("amber").path().resolve("shares"))) {
-                files.forEach(share -> shares.add(share.getFileName().toString()));
-              }
-            })
+        run(
+                ring -> {
+                  try (Stream<Path> files =
+                      Files.list(ring.node("amber").path().resolve("shares"))) {
+                    files.forEach(share -> shares.add(share.getFileName().toString()));
+                  }
+                })
             .trial();
 
     assertThat(trial.problems()).isEmpty();
@@ -144,15 +146,16 @@ class RehearsalTest {
   @Tag("slow")
   void aShareAndACardThatCannotBeUsedAreNamed() throws Exception {
     RingTrial.Report trial =
-        run(ring -> {
-              Path shares = ring.node("cobalt").path().resolve("shares");
-              Path his = share(ring.node("amber").path().resolve("shares"), "main-add-0");
-              Files.copy(
-                  his,
-                  shares.resolve(his.getFileName()),
-                  java.nio.file.StandardCopyOption.REPLACE_EXISTING);
-              Files.writeString(ring.node("office").keys().resolve("alan.pin"), "0000\n");
-            })
+        run(
+                ring -> {
+                  Path shares = ring.node("cobalt").path().resolve("shares");
+                  Path his = share(ring.node("amber").path().resolve("shares"), "main-add-0");
+                  Files.copy(
+                      his,
+                      shares.resolve(his.getFileName()),
+                      java.nio.file.StandardCopyOption.REPLACE_EXISTING);
+                  Files.writeString(ring.node("office").keys().resolve("alan.pin"), "0000\n");
+                })
             .trial();
 
     assertThat(trial.problems())

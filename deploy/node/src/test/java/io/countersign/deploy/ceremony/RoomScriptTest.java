@@ -26,10 +26,9 @@ class RoomScriptTest {
         .contains("key swa: RSA-3072 for admin, any 3 of amber, basalt, cobalt, dolomite");
     plan.seats().forEach(seat -> assertThat(script).contains("--seat " + seat.name() + " "));
     plan.agents()
-        .forEach(
-            a ->
-                assertThat(script)
-                    .contains(a.name() + " (card in " + a.node() + ", for swa and main)"));
+        .forEach(a ->
+            assertThat(script)
+                .contains(a.name() + " (card in " + a.node() + ", for swa and main)"));
   }
 
   @Test

@@ -222,18 +222,17 @@ class SeatProcessIT {
     CeremonyFolder folder = CeremonyFolder.of(home, "small");
     Clock late = Clock.fixed(Instant.ofEpochSecond(plan.notAfter() + 1), ZoneOffset.UTC);
 
-    assertThatThrownBy(
-            () ->
-                new SeatProcess(
-                    Board.of(plan),
-                    folder,
-                    AGREES,
-                    NOBODY_DEALS,
-                    line -> {},
-                    late,
-                    TIMEOUT,
-                    SOFTWARE,
-                    ScryptCost.DEFAULT))
+    assertThatThrownBy(() ->
+            new SeatProcess(
+                Board.of(plan),
+                folder,
+                AGREES,
+                NOBODY_DEALS,
+                line -> {},
+                late,
+                TIMEOUT,
+                SOFTWARE,
+                ScryptCost.DEFAULT))
         .isInstanceOf(CeremonyException.class)
         .hasMessageContaining("ceremony:clock");
   }

@@ -33,7 +33,8 @@ class FrameFilterIT {
       """
       {"akka":{"version":"2.8.5","cluster":{"downing-provider-class":"a.B",\
       "split-brain-resolver":{"active-strategy":"keep-majority"},\
-      "typed":{"receptionist":{"distributed-key-count":5}}}}}""";
+      "typed":{"receptionist":{"distributed-key-count":5}}}}}\
+      """;
 
   private final Ring ring = LoopbackCluster.KEYS.ring();
   private final Frames frames = new Frames(ring, DEVICE, COORDINATOR);

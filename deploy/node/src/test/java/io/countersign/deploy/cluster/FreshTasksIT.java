@@ -17,11 +17,10 @@ class FreshTasksIT {
       nodes.start(
           LoopbackCluster.COORDINATOR,
           "",
-          Behaviors.setup(
-              context -> {
-                stack.complete(Arrays.toString(Thread.currentThread().getStackTrace()));
-                return Behaviors.empty();
-              }));
+          Behaviors.setup(context -> {
+            stack.complete(Arrays.toString(Thread.currentThread().getStackTrace()));
+            return Behaviors.empty();
+          }));
 
       assertThat(stack.get())
           .contains("Mailbox.run", "ForkJoinPool")

@@ -119,11 +119,10 @@ class GossipFilterIT {
         nodes.start(
             name,
             QUICK + overrides,
-            Behaviors.setup(
-                context -> {
-                  context.spawn(Behaviors.empty(), "presence");
-                  return Behaviors.empty();
-                }));
+            Behaviors.setup(context -> {
+              context.spawn(Behaviors.empty(), "presence");
+              return Behaviors.empty();
+            }));
     awaitStatus(system, MemberStatus.up());
     return Cluster.get(system);
   }
@@ -139,11 +138,10 @@ class GossipFilterIT {
     ActorRef<Dropped> listener =
         Adapter.toTyped(node.system())
             .systemActorOf(
-                Behaviors.<Dropped>receiveMessage(
-                    dropped -> {
-                      seen.compareAndSet(false, dropped.message() instanceof GossipEnvelope);
-                      return Behaviors.same();
-                    }),
+                Behaviors.<Dropped>receiveMessage(dropped -> {
+                  seen.compareAndSet(false, dropped.message() instanceof GossipEnvelope);
+                  return Behaviors.same();
+                }),
                 "listener",
                 Props.empty());
     node.system().eventStream().subscribe(Adapter.toClassic(listener), Dropped.class);

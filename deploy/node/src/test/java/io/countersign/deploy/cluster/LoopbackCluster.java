@@ -2,7 +2,6 @@ package io.countersign.deploy.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.deploy.tls.SelfSigned;
 import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
@@ -15,7 +14,7 @@ import io.countersign.deploy.cluster.internal.ConnectionLimits;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
-import io.countersign.deploy.tls.TlsIdentity;
+import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -76,12 +75,11 @@ final class LoopbackCluster implements AutoCloseable {
     String tls = HexFormat.of().formatHex(reissued.getEncoded());
     Ring before = ring;
     ring =
-        forged(
-            p ->
-                with(
-                    p,
-                    before.party(p.name()).orElseThrow().address(),
-                    p.name().equals(name) ? tls : p.tls()));
+        forged(p ->
+            with(
+                p,
+                before.party(p.name()).orElseThrow().address(),
+                p.name().equals(name) ? tls : p.tls()));
   }
 
   private static Ring forged(UnaryOperator<RingRecord.PartyEntry> change) {
@@ -146,10 +144,9 @@ final class LoopbackCluster implements AutoCloseable {
                 BootstrapSetup.create(
                     ConfigFactory.parseString(ABRUPT + overrides)
                         .withFallback(settings(name).toConfig(bind))),
-                SSLEngineProviderSetup.create(
-                    unused ->
-                        new PinnedSslEngineProvider(
-                            tls, ClusterSettings.MAXIMUM_FRAME, limits, new LinkWatch(linkTick))),
+                SSLEngineProviderSetup.create(unused ->
+                    new PinnedSslEngineProvider(
+                        tls, ClusterSettings.MAXIMUM_FRAME, limits, new LinkWatch(linkTick))),
                 new RingSetup(ring)));
     systems.add(system);
     return system;

@@ -119,11 +119,10 @@ class OutageIT {
             name,
             relay.back(),
             settings,
-            Behaviors.setup(
-                context -> {
-                  context.spawn(Behaviors.ignore(), "presence");
-                  return Behaviors.empty();
-                }));
+            Behaviors.setup(context -> {
+              context.spawn(Behaviors.ignore(), "presence");
+              return Behaviors.empty();
+            }));
     awaitStatus(system, MemberStatus.up());
     return system;
   }

@@ -86,10 +86,9 @@ class ParcelTest {
   }
 
   private Behavior<SealedEnvelope> noting(String who, Behavior<SealedEnvelope> next) {
-    return Behaviors.receiveMessage(
-        envelope -> {
-          seen.add(who + " " + envelope.sequence());
-          return next;
-        });
+    return Behaviors.receiveMessage(envelope -> {
+      seen.add(who + " " + envelope.sequence());
+      return next;
+    });
   }
 }

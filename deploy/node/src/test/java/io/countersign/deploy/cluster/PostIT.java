@@ -87,20 +87,18 @@ class PostIT {
       throws IOException {
     Queue<Parcel> received = new ConcurrentLinkedQueue<>();
     Behavior<Parcel> party =
-        Behaviors.receiveMessage(
-            parcel -> {
-              received.add(parcel);
-              return Behaviors.same();
-            });
+        Behaviors.receiveMessage(parcel -> {
+          received.add(parcel);
+          return Behaviors.same();
+        });
     ActorSystem<Void> device =
         nodes.start(
             DEVICE,
             "",
-            Behaviors.setup(
-                context -> {
-                  context.spawn(party, Post.PARTY);
-                  return Behaviors.empty();
-                }));
+            Behaviors.setup(context -> {
+              context.spawn(party, Post.PARTY);
+              return Behaviors.empty();
+            }));
     awaitStatus(device, MemberStatus.up());
     for (int i = 0; i < 4; i++) {
       outbox.send(DEVICE, LARGEST);

@@ -102,18 +102,17 @@ class RejoinIT {
   }
 
   private Behavior<Void> presence(String name) {
-    return Behaviors.setup(
-        context -> {
-          context.spawn(
-              Presence.create(
-                  nodes.settings(name),
-                  nodes.ring(),
-                  name,
-                  name.equals(COORDINATOR) ? List.of() : List.of(nodes.address(COORDINATOR)),
-                  () -> restart.set(true),
-                  LOOK),
-              "presence");
-          return Behaviors.empty();
-        });
+    return Behaviors.setup(context -> {
+      context.spawn(
+          Presence.create(
+              nodes.settings(name),
+              nodes.ring(),
+              name,
+              name.equals(COORDINATOR) ? List.of() : List.of(nodes.address(COORDINATOR)),
+              () -> restart.set(true),
+              LOOK),
+          "presence");
+      return Behaviors.empty();
+    });
   }
 }

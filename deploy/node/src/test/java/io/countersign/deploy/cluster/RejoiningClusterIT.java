@@ -30,11 +30,10 @@ class RejoiningClusterIT {
     try (RejoiningCluster cluster = new RejoiningCluster(secondStartFails())) {
       ActorSystem<SealedEnvelope> role =
           ActorSystem.create(
-              Behaviors.receiveMessage(
-                  message -> {
-                    cluster.send(DEVICE, message);
-                    return Behaviors.same();
-                  }),
+              Behaviors.receiveMessage(message -> {
+                cluster.send(DEVICE, message);
+                return Behaviors.same();
+              }),
               "role");
       cluster.deliverTo(role);
       CompletableFuture<Void> running =

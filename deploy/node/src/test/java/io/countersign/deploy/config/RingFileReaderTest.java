@@ -154,10 +154,8 @@ class RingFileReaderTest {
     String all =
         one.replace("name = swa, ", "name = swa, agents = [ quay, dock, mole, stranger ],");
     assertThat(problems(all))
-        .anyMatch(
-            p ->
-                p.contains(
-                    "key swa: agents: 'stranger' is neither an agent nor an approvers' node"));
+        .anyMatch(p ->
+            p.contains("key swa: agents: 'stranger' is neither an agent nor an approvers' node"));
   }
 
   @Test

@@ -73,7 +73,8 @@ class GuardFilesIT {
         """
         {"v":1,"device":"amber","bootId":"boot-1","bootMillis":1,"wallMillis":2,
          "silenceMillis":86399000,"counters":{"pulse-1":99},"erased":false,"heldMillis":7,
-         "offMillis":%d,"rebooted":%b}"""
+         "offMillis":%d,"rebooted":%b}\
+        """
             .formatted(off, rebooted);
     try (IdentitySigner identity = identity()) {
       Jws jws =
@@ -200,10 +201,9 @@ class GuardFilesIT {
     Path share = Files.writeString(shares.resolve("main-add-0.share"), "a share");
     Path passphrase = Files.writeString(folder.resolve("shares.passphrase"), "secret");
     AtomicReference<Destruction.Listing> listing =
-        new AtomicReference<>(
-            any -> {
-              throw new IOException("Permission denied");
-            });
+        new AtomicReference<>(any -> {
+          throw new IOException("Permission denied");
+        });
     Destruction destruction =
         new Destruction(
             folder.resolve("ERASED"), shares, List.of(passphrase), any -> listing.get().of(any));
@@ -211,14 +211,12 @@ class GuardFilesIT {
         .isInstanceOf(IOException.class)
         .hasMessageContaining("shares: Permission denied");
     assertThat(passphrase).doesNotExist();
-    listing.set(
-        any ->
-            Stream.concat(
-                Stream.of(share),
-                Stream.generate(
-                    () -> {
-                      throw new UncheckedIOException(new IOException("Input/output error"));
-                    })));
+    listing.set(any ->
+        Stream.concat(
+            Stream.of(share),
+            Stream.generate(() -> {
+              throw new UncheckedIOException(new IOException("Input/output error"));
+            })));
     assertThatThrownBy(destruction::run)
         .isInstanceOf(IOException.class)
         .hasMessageContaining("Input/output error");

@@ -68,14 +68,13 @@ class LocalRingIT {
   void twoAtOnceAgreeOnOneSupervisor() throws Exception {
     LocalRing local = new LocalRing(ring);
     CompletableFuture<Boolean> rival =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                return local.startSupervisor(SleepingRing.command(ring));
-              } catch (IOException | InterruptedException | SupervisionException e) {
-                throw new CompletionException(e);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          try {
+            return local.startSupervisor(SleepingRing.command(ring));
+          } catch (IOException | InterruptedException | SupervisionException e) {
+            throw new CompletionException(e);
+          }
+        });
     boolean own = local.startSupervisor(SleepingRing.command(ring));
     assertThat(rival.get(60, TimeUnit.SECONDS)).isEqualTo(!own);
     ProcessHandle supervisor = local.supervisor().orElseThrow();

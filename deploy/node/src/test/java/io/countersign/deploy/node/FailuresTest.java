@@ -33,10 +33,9 @@ class FailuresTest {
       assertThatThrownBy(() -> beats.listen(datagram -> {}))
           .isInstanceOf(BindException.class)
           .hasMessageContaining("127.0.0.1:" + port)
-          .satisfies(
-              failure ->
-                  assertThat(Failures.exitOf(new IllegalStateException(failure)))
-                      .isEqualTo(NodeExit.UNAVAILABLE));
+          .satisfies(failure ->
+              assertThat(Failures.exitOf(new IllegalStateException(failure)))
+                  .isEqualTo(NodeExit.UNAVAILABLE));
     }
     assertThat(Failures.exitOf(new IOException("No space left on device")))
         .isEqualTo(NodeExit.LOG_UNWRITABLE);

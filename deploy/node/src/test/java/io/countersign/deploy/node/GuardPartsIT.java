@@ -86,10 +86,8 @@ class GuardPartsIT {
 
     NodeConfig bare = amber(RingPlan.Guarding.NONE, "bare");
     NodeKeys.open(bare, CLOCK).close();
-    assertThatThrownBy(
-            () ->
-                NodeKeys.open(
-                    with(bare, (NodeConfig.DevicePart) bare.part(), device.guard()), CLOCK))
+    assertThatThrownBy(() ->
+            NodeKeys.open(with(bare, (NodeConfig.DevicePart) bare.part(), device.guard()), CLOCK))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("the ring's record gives this device no guard");
   }

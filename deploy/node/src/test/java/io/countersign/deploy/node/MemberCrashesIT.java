@@ -17,20 +17,18 @@ class MemberCrashesIT {
 
   private void runMember(Behavior<Void> router) {
     Behavior<Void> root =
-        Behaviors.setup(
-            context -> {
-              context.watch(context.spawn(router, "post"));
-              return crashes.counting();
-            });
+        Behaviors.setup(context -> {
+          context.watch(context.spawn(router, "post"));
+          return crashes.counting();
+        });
     ActorSystem.create(root, "member").getWhenTerminated().toCompletableFuture().join();
   }
 
   private void crash() {
     runMember(
-        Behaviors.setup(
-            context -> {
-              throw new IllegalStateException("no route");
-            }));
+        Behaviors.setup(context -> {
+          throw new IllegalStateException("no route");
+        }));
   }
 
   @Test
@@ -42,11 +40,10 @@ class MemberCrashesIT {
     }
     // A member that leaves in order to join again has not crashed.
     runMember(
-        Behaviors.setup(
-            context -> {
-              context.getSystem().terminate();
-              return Behaviors.empty();
-            }));
+        Behaviors.setup(context -> {
+          context.getSystem().terminate();
+          return Behaviors.empty();
+        }));
     assertThat(alarm.selfInbox().hasMessages()).isFalse();
 
     crash();

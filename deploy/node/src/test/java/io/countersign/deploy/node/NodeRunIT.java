@@ -68,12 +68,11 @@ class NodeRunIT {
   /** Returns a role that stops its system as soon as the ring has changed, as a removal does. */
   private static NodePart removedAfterChange(Ring ring, RingRecord.PartyEntry changed) {
     return outbox ->
-        Behaviors.setup(
-            context -> {
-              ring.accept(InterimCoordinator.of(ring, changed));
-              context.getSystem().terminate();
-              return Behaviors.ignore();
-            });
+        Behaviors.setup(context -> {
+          ring.accept(InterimCoordinator.of(ring, changed));
+          context.getSystem().terminate();
+          return Behaviors.ignore();
+        });
   }
 
   @Test

@@ -164,22 +164,21 @@ public final class DelegationServiceParts implements DelegationService.Host {
     Part.same(2, good.size());
     Path folder = source.resolveSibling(prefix + "-files");
     Map<String, Entry> parts = new HashMap<>();
-    good.forEach(
-        (name, sample) ->
-            parts.put(
-                prefix + "-" + name.substring(name.lastIndexOf('.') + 1),
-                Part.of(
-                    Form.JSON,
-                    content -> {
-                      ScratchFile.remove(folder);
-                      Files.createDirectories(folder);
-                      for (Map.Entry<String, byte[]> file : good.entrySet()) {
-                        Files.write(folder.resolve(file.getKey()), file.getValue());
-                      }
-                      Files.write(folder.resolve(name), content);
-                      serve(folder, ring, call);
-                    },
-                    sample)));
+    good.forEach((name, sample) ->
+        parts.put(
+            prefix + "-" + name.substring(name.lastIndexOf('.') + 1),
+            Part.of(
+                Form.JSON,
+                content -> {
+                  ScratchFile.remove(folder);
+                  Files.createDirectories(folder);
+                  for (Map.Entry<String, byte[]> file : good.entrySet()) {
+                    Files.write(folder.resolve(file.getKey()), file.getValue());
+                  }
+                  Files.write(folder.resolve(name), content);
+                  serve(folder, ring, call);
+                },
+                sample)));
     return parts;
   }
 

@@ -107,11 +107,10 @@ public final class RoleParts implements DelegationService.Host {
     Delegations.Role role = new Delegations.Role(ROLE, NEW_ROLE.holders());
     People.CARDS.take(
         ring,
-        change.policy(
-            policy ->
-                policy
-                    .with(new AccessPolicy.Person(ROLE, "", "", enrolment))
-                    .delegations(all -> all.enrolled(card).with(role))));
+        change.policy(policy ->
+            policy
+                .with(new AccessPolicy.Person(ROLE, "", "", enrolment))
+                .delegations(all -> all.enrolled(card).with(role))));
   }
 
   /** Returns a part for the call that makes a role's key, at a node that takes any invitation. */

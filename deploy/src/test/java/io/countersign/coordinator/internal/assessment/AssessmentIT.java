@@ -74,10 +74,9 @@ class AssessmentIT {
         .flatMap(finding -> finding.cure().stream())
         .filter(step -> !step.command().isEmpty())
         .map(step -> step.command().toArray(String[]::new))
-        .forEach(
-            words ->
-                assertThat(CountersignCommand.commandLine(words).parseArgs(words).unmatched())
-                    .isEmpty());
+        .forEach(words ->
+            assertThat(CountersignCommand.commandLine(words).parseArgs(words).unmatched())
+                .isEmpty());
     return found;
   }
 
@@ -284,10 +283,9 @@ class AssessmentIT {
     assertThat(assessment().findings())
         .filteredOn(one -> one.cause().equals(cause))
         .singleElement()
-        .satisfies(
-            one ->
-                assertThat(commands(one))
-                    .startsWith("member add-role desk --holders ada", "key unlock main"));
+        .satisfies(one ->
+            assertThat(commands(one))
+                .startsWith("member add-role desk --holders ada", "key unlock main"));
   }
 
   @Test
@@ -388,13 +386,12 @@ class AssessmentIT {
         .signs(allUpBut(""))
         .tokens(
             IntStream.range(0, serials.length)
-                .mapToObj(
-                    i ->
-                        new DeviceToken(
-                            DEVICES.get(i),
-                            i == 0 ? state : DeviceToken.WORKS,
-                            "HSM, t, " + serials[i],
-                            "key" + i))
+                .mapToObj(i ->
+                    new DeviceToken(
+                        DEVICES.get(i),
+                        i == 0 ? state : DeviceToken.WORKS,
+                        "HSM, t, " + serials[i],
+                        "key" + i))
                 .toList());
   }
 
@@ -532,17 +529,10 @@ class AssessmentIT {
     RingChange change = RingChange.of(ring).put(resharing.newDevice("device-4")).retire("device-1");
     ring.record().agents().stream()
         .filter(one -> one.device().equals("device-1") && one.node().isEmpty())
-        .forEach(
-            one ->
-                change.put(
-                    new RingRecord.AgentEntry(
-                        one.name(),
-                        "device-4",
-                        "",
-                        one.userKey(),
-                        one.notAfter(),
-                        false,
-                        List.of())));
+        .forEach(one ->
+            change.put(
+                new RingRecord.AgentEntry(
+                    one.name(), "device-4", "", one.userKey(), one.notAfter(), false, List.of())));
     List<Custody.Holder> holders =
         Stream.of("device-4", "device-2", "device-3")
             .map(device -> new Custody.Holder(device, 2, List.of("ada", "bo", "cy")))

@@ -127,10 +127,9 @@ final class Incident {
       require(
           !step.irreversible().isEmpty()
               || before.inForce(Role.DEVICE).stream()
-                  .noneMatch(
-                      one ->
-                          model.ring.revokes(one.name())
-                              && !before.policy().custody().leaving().contains(one.name())),
+                  .noneMatch(one ->
+                      model.ring.revokes(one.name())
+                          && !before.policy().custody().leaving().contains(one.name())),
           "a device is revoked without a warning");
     }
   }

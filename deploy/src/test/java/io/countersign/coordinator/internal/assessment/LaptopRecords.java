@@ -40,11 +40,9 @@ public final class LaptopRecords {
     RingChange change = RingChange.of(ring);
     for (Laptop laptop : LAPTOPS) {
       parties(laptop).forEach(change::put);
-      change.policy(
-          policy ->
-              policy.with(
-                  new AccessPolicy.Requester(
-                      laptop.requester(), laptop.holder(), SiteRecords.KEYS)));
+      change.policy(policy ->
+          policy.with(
+              new AccessPolicy.Requester(laptop.requester(), laptop.holder(), SiteRecords.KEYS)));
     }
     return change;
   }

@@ -30,17 +30,12 @@ final class LiteralOperator {
    */
   List<Step> applicable(String subject, List<Step> steps) {
     return steps.stream()
-        .filter(
-            step ->
-                Stream.of(step.condition().split("; or "))
-                    .anyMatch(
-                        all ->
-                            meant(String.join(" ", all, subject, step.node(), step.procedure()))
-                                .stream()
-                                .anyMatch(
-                                    node ->
-                                        Stream.of(all.split(", and "))
-                                            .allMatch(one -> holds(one, node)))))
+        .filter(step ->
+            Stream.of(step.condition().split("; or "))
+                .anyMatch(all ->
+                    meant(String.join(" ", all, subject, step.node(), step.procedure())).stream()
+                        .anyMatch(node ->
+                            Stream.of(all.split(", and ")).allMatch(one -> holds(one, node)))))
         .toList();
   }
 

@@ -184,10 +184,9 @@ public final class ProtectingOperator {
   void limit(String key, Map<String, String> options) {
     Map<String, Integer> bounds = new HashMap<>(ring.policy().limits(key).bounds());
     Map.of("--as", Bound.FORMAT, "--compare", Bound.COMPARE)
-        .forEach(
-            (option, bound) ->
-                Optional.ofNullable(options.get(option))
-                    .ifPresent(value -> bounds.put(bound.label(), bound.parse(value))));
+        .forEach((option, bound) ->
+            Optional.ofNullable(options.get(option))
+                .ifPresent(value -> bounds.put(bound.label(), bound.parse(value))));
     policy(all -> all.with(new AccessPolicy.Limits(key, List.of(), List.of(), bounds)));
   }
 

@@ -58,14 +58,12 @@ class SeveralTroublesIT {
         Incident incident = new Incident(Trouble.strike(RECORDS, locked, group, troubles), reading);
         incident
             .violation()
-            .ifPresent(
-                what ->
-                    smallest.merge(
-                        what,
-                        "%n== %s%n%s%n%s"
-                            .formatted(
-                                what, incident.story(), troubles + (locked ? " locked" : "")),
-                        (first, later) -> first + " " + troubles));
+            .ifPresent(what ->
+                smallest.merge(
+                    what,
+                    "%n== %s%n%s%n%s"
+                        .formatted(what, incident.story(), troubles + (locked ? " locked" : "")),
+                    (first, later) -> first + " " + troubles));
       }
     }
     assertThat(smallest.values()).isEmpty();
@@ -78,12 +76,11 @@ class SeveralTroublesIT {
             .toArray(Trouble[]::new);
     return IntStream.range(0, 1 << all.length)
         .filter(set -> Integer.bitCount(set) <= 3)
-        .mapToObj(
-            set ->
-                IntStream.range(0, all.length)
-                    .filter(i -> (set >> i & 1) == 1)
-                    .mapToObj(i -> all[i])
-                    .toList())
+        .mapToObj(set ->
+            IntStream.range(0, all.length)
+                .filter(i -> (set >> i & 1) == 1)
+                .mapToObj(i -> all[i])
+                .toList())
         .filter(Trouble::fit)
         .sorted(Comparator.comparing(List::size))
         .toList();

@@ -311,16 +311,9 @@ public final class SiteModel {
   public Assessment status() {
     List<?> states =
         nodes().stream()
-            .map(
-                one ->
-                    List.of(
-                        one.runs,
-                        one.token,
-                        one.problem,
-                        one.lock,
-                        one.ticket,
-                        one.votes,
-                        one.fault))
+            .map(one ->
+                List.of(
+                    one.runs, one.token, one.problem, one.lock, one.ticket, one.votes, one.fault))
             .toList();
     return ASSESSED.computeIfAbsent(
         List.of(ring.hash(), receipts.texts(), states, paused, held), same -> assess());

@@ -217,18 +217,17 @@ public final class SiteRecords {
       all.put(device.name(), key);
     }
     Octets list = ContinuityKeys.list(all.values().stream().map(Optional::of).toList());
-    all.replaceAll(
-        (device, key) -> {
-          UnaryOperator<Octets> identity = signer(resharing.identity(device));
-          return ContinuityKeys.naming(
-              order.acknowledgement(order.keyRecord(shared), device),
-              key,
-              list,
-              KeyEpochs.continuityKey(ring, order.name(), device)
-                  .map(continuity::get)
-                  .map(last -> ContinuityKeys.both(identity, signer(last)))
-                  .orElse(identity));
-        });
+    all.replaceAll((device, key) -> {
+      UnaryOperator<Octets> identity = signer(resharing.identity(device));
+      return ContinuityKeys.naming(
+          order.acknowledgement(order.keyRecord(shared), device),
+          key,
+          list,
+          KeyEpochs.continuityKey(ring, order.name(), device)
+              .map(continuity::get)
+              .map(last -> ContinuityKeys.both(identity, signer(last)))
+              .orElse(identity));
+    });
     return all;
   }
 

@@ -119,15 +119,14 @@ public final class PageParts {
             Scene.MEMORY, mandates.use(grant, "a").sign(), Scene.NOW, OptionalInt.of(2));
     List<EvidenceFile.Signer> signers =
         own.signers().stream()
-            .map(
-                one ->
-                    new EvidenceFile.Signer(
-                        one.device(),
-                        approvals(grant, one.device()),
-                        one.vote(),
-                        one.y(),
-                        one.proof(),
-                        one.signature()))
+            .map(one ->
+                new EvidenceFile.Signer(
+                    one.device(),
+                    approvals(grant, one.device()),
+                    one.vote(),
+                    one.y(),
+                    one.proof(),
+                    one.signature()))
             .toList();
     return new EvidenceFile(
             own.type(),

@@ -298,14 +298,13 @@ public final class BrokenRings {
   private static void delete(Path folder) throws IOException {
     try (Stream<Path> all = Files.walk(folder, new FileVisitOption[0])) {
       all.sorted(java.util.Comparator.reverseOrder())
-          .forEach(
-              path -> {
-                try {
-                  Files.delete(path);
-                } catch (IOException e) {
-                  throw new UncheckedIOException(e);
-                }
-              });
+          .forEach(path -> {
+            try {
+              Files.delete(path);
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          });
     }
   }
 }

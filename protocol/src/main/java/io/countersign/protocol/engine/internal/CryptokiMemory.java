@@ -52,11 +52,10 @@ final class CryptokiMemory implements AutoCloseable {
   /** Lays out CK_ATTRIBUTEs. A value is a number, a boolean or at least one byte. */
   Memory template(Map<Long, Object> attributes) {
     List<Object> fields = new ArrayList<>();
-    attributes.forEach(
-        (type, value) -> {
-          Memory block = value(value);
-          fields.addAll(List.of(type, block, block.size()));
-        });
+    attributes.forEach((type, value) -> {
+      Memory block = value(value);
+      fields.addAll(List.of(type, block, block.size()));
+    });
     return struct(fields.toArray());
   }
 

@@ -40,10 +40,9 @@ public final class SshNames {
     String name =
         ESCAPE
             .matcher(value)
-            .replaceAll(
-                one ->
-                    Matcher.quoteReplacement(
-                        Character.toString(HexFormat.fromHexDigits(one.group(1)))));
+            .replaceAll(one ->
+                Matcher.quoteReplacement(
+                    Character.toString(HexFormat.fromHexDigits(one.group(1)))));
     return isLiteral(name) && escaped(name).equals(value) ? name : value;
   }
 }

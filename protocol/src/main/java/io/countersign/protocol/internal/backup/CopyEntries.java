@@ -157,11 +157,10 @@ public final class CopyEntries {
             .map(Ring.Agent::name)
             .filter(names::contains)
             .flatMap(name -> ring.policy().person(name).stream())
-            .map(
-                person ->
-                    new Keepers.Keeper(
-                        person.name(),
-                        Octets.ofHex(Enrolment.verified(person.enrolment()).agreementKey())));
+            .map(person ->
+                new Keepers.Keeper(
+                    person.name(),
+                    Octets.ofHex(Enrolment.verified(person.enrolment()).agreementKey())));
     return lock(
         key,
         new Keepers(

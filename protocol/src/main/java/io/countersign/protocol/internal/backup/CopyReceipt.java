@@ -72,11 +72,10 @@ public record CopyReceipt(
         ring.party(receipt.signer)
             .filter(party -> party.serial().equals(jws.keyId()) && receipt.mayBeFrom(party, ring))
             .or(() -> stored ? receipt.withdrawer(ring, jws.keyId()) : Optional.empty())
-            .orElseThrow(
-                () ->
-                    new EvidenceException(
-                        CHECK,
-                        "only the party of a listed copy, or a requester that may propose records, can confirm it"));
+            .orElseThrow(() ->
+                new EvidenceException(
+                    CHECK,
+                    "only the party of a listed copy, or a requester that may propose records, can confirm it"));
     jws.verify("ES256", signer.serial(), signer::verify, CHECK);
     if (!receipt.ring.equals(ring.genesis().hex()) || receipt.record > ring.sequence()) {
       throw new EvidenceException(CHECK, "the receipt is of another ring, or of a later record");

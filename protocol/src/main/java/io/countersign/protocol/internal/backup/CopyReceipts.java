@@ -50,10 +50,9 @@ public final class CopyReceipts {
     Stream.concat(
             all.stream(),
             texts.stream().filter(text -> !known.contains(text)).flatMap(text -> valid(text, ring)))
-        .forEach(
-            one ->
-                latest.merge(
-                    List.of(one.says.copy(), one.says.signer()), one, BinaryOperator.maxBy(AGE)));
+        .forEach(one ->
+            latest.merge(
+                List.of(one.says.copy(), one.says.signer()), one, BinaryOperator.maxBy(AGE)));
     return new CopyReceipts(
         latest.values().stream()
             .filter(one -> latest.values().stream().noneMatch(later -> later.withdraws(one)))
@@ -128,9 +127,8 @@ public final class CopyReceipts {
   public boolean isOnHost(Ring ring, String node) {
     return RenewingBackups.of(ring, node)
         .filter(copy -> CopyState.of(ring, copy).restorable())
-        .filter(
-            copy ->
-                CopyEntries.restoringTags(ring, copy).anyMatch(report(ring, node).onHost()::equals))
+        .filter(copy ->
+            CopyEntries.restoringTags(ring, copy).anyMatch(report(ring, node).onHost()::equals))
         .isPresent();
   }
 

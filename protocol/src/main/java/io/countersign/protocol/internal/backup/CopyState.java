@@ -203,10 +203,9 @@ public record CopyState(
   /** Returns the party's keys of which a copy has the present shares, in a form that opens. */
   public static List<Ring.KeySet> usableKeys(Ring ring, Custody.Copy copy) {
     return ring.keysOf(copy.party()).stream()
-        .filter(
-            key ->
-                RenewingBackups.follows(copy)
-                    || copy.keyIds().containsAll(key.record().families().values()))
+        .filter(key ->
+            RenewingBackups.follows(copy)
+                || copy.keyIds().containsAll(key.record().families().values()))
         .filter(key -> lockedOut(ring, copy, key.name()).isEmpty())
         .toList();
   }

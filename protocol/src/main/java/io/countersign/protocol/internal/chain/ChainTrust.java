@@ -1,13 +1,13 @@
 package io.countersign.protocol.internal.chain;
 
-import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.x509.MessageVerifier;
-import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.x509.SignedDer;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
@@ -22,7 +22,9 @@ import org.bouncycastle.asn1.x509.Certificate;
  * coordinator applies this to the chain that it stores, and each client to the last that it saw.
  * The caller has checked that each certificate is issued by the next.
  *
- * <p>A {@link ChainApproval} covers the end of a chain, from its signer's certificate up. A subordinate in the same ring needs no approval of its own: it stores its parent's, which covers the upper certificates.
+ * <p>A {@link ChainApproval} covers the end of a chain, from its signer's certificate up. A
+ * subordinate in the same ring needs no approval of its own: it stores its parent's, which covers
+ * the upper certificates.
  *
  * @param authorities the ring's CA keys
  */

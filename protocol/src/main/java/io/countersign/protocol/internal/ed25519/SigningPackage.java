@@ -37,13 +37,12 @@ public final class SigningPackage {
     new TreeMap<>(commitments)
         .forEach((signer, one) -> list.put(identifier(signer)).put(one.encode()));
     byte[] listHash = Scalars.sha512(Scalars.domain("com"), list.array());
-    commitments.forEach(
-        (signer, one) -> {
-          BigInteger factor =
-              Scalars.hash(Scalars.domain("rho"), key, messageHash, listHash, identifier(signer));
-          bindingFactors.put(signer, factor);
-          commitmentShares.put(signer, one.hiding().plus(one.binding().times(factor)));
-        });
+    commitments.forEach((signer, one) -> {
+      BigInteger factor =
+          Scalars.hash(Scalars.domain("rho"), key, messageHash, listHash, identifier(signer));
+      bindingFactors.put(signer, factor);
+      commitmentShares.put(signer, one.hiding().plus(one.binding().times(factor)));
+    });
     this.groupCommitment = commitmentShares.values().stream().reduce(Point.IDENTITY, Point::plus);
     this.challenge = challengeOf.apply(groupCommitment);
   }

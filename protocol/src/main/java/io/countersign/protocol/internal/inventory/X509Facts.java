@@ -54,10 +54,9 @@ public final class X509Facts {
 
   private static CertificateFacts read(Octets der, UnaryOperator<SubjectPublicKeyInfo> form) {
     TBSCertificate fields =
-        readable(
-                () ->
-                    TBSCertificate.getInstance(
-                        ASN1Sequence.getInstance(der.toByteArray()).getObjectAt(0)))
+        readable(() ->
+                TBSCertificate.getInstance(
+                    ASN1Sequence.getInstance(der.toByteArray()).getObjectAt(0)))
             .orElseThrow(() -> new IllegalArgumentException("it is not an X.509 certificate"));
     return new CertificateFacts(
         fields.getSerialNumber().getValue(),
@@ -119,11 +118,10 @@ public final class X509Facts {
     return Arrays.stream(fields.getSubject().getRDNs())
         .flatMap(part -> Arrays.stream(part.getTypesAndValues()))
         .filter(one -> one.getType().equals(BCStyle.CN) || one.getType().equals(BCStyle.E))
-        .flatMap(
-            one ->
-                one.getValue() instanceof ASN1String text
-                    ? Stream.of(text.getString())
-                    : Stream.empty())
+        .flatMap(one ->
+            one.getValue() instanceof ASN1String text
+                ? Stream.of(text.getString())
+                : Stream.empty())
         .toList();
   }
 

@@ -96,13 +96,12 @@ final class Acls {
     return others.stream()
         .findFirst()
         .map(UserPrincipal::getName)
-        .map(
-            name ->
-                new Exposure(
-                    "an access control entry for " + name,
-                    "copy it into your user profile, or remove the access of "
-                        + name
-                        + " with icacls"));
+        .map(name ->
+            new Exposure(
+                "an access control entry for " + name,
+                "copy it into your user profile, or remove the access of "
+                    + name
+                    + " with icacls"));
   }
 
   private static Set<UserPrincipal> holders(List<AclEntry> entries, Set<AclEntryPermission> any) {

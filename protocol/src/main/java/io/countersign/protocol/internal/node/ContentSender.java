@@ -122,14 +122,13 @@ public final class ContentSender {
 
   /** Restarts stalled transfers and drops old ones. Call it about twice a second. */
   public void tick(Duration now) {
-    byRecipient.forEach(
-        (to, queue) -> {
-          queue.removeIf(transfer -> now.compareTo(transfer.ends) >= 0);
-          Transfer first = queue.peek();
-          if (first != null && now.compareTo(first.askAt) >= 0) {
-            ask(to, first, now);
-          }
-        });
+    byRecipient.forEach((to, queue) -> {
+      queue.removeIf(transfer -> now.compareTo(transfer.ends) >= 0);
+      Transfer first = queue.peek();
+      if (first != null && now.compareTo(first.askAt) >= 0) {
+        ask(to, first, now);
+      }
+    });
     byRecipient.values().removeIf(Deque::isEmpty);
   }
 

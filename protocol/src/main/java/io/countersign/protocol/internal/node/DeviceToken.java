@@ -46,10 +46,9 @@ public record DeviceToken(String device, String state, String description, Strin
       field("name" + part, alarms).ifPresent(description::append);
     }
     return field("state", alarms)
-        .map(
-            state ->
-                new DeviceToken(
-                    device, state, description.toString(), field("key", alarms).orElse("")));
+        .map(state ->
+            new DeviceToken(
+                device, state, description.toString(), field("key", alarms).orElse("")));
   }
 
   /** Returns true for a part of a report, which is no real alarm. */

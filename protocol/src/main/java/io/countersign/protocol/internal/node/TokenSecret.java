@@ -28,9 +28,8 @@ public final class TokenSecret {
   /** Returns the passphrase, which the caller closes. */
   public Passphrase read(byte[] pin) {
     Passphrase found =
-        using(
-            (module, token) ->
-                Passphrase.filled(into -> module.readData(token, pin, uri.object(), into)));
+        using((module, token) ->
+            Passphrase.filled(into -> module.readData(token, pin, uri.object(), into)));
     if (found.isEmpty()) {
       found.close();
       throw uri.errors()

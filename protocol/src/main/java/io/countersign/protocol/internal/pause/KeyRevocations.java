@@ -65,9 +65,8 @@ final class KeyRevocations {
   private static boolean readsKey(ByteBuffer rest, Stream<Ring.KeySet> candidates) {
     ByteBuffer packet = take(rest, 3 + rest.getChar(rest.position() + 1));
     int created = packet.getInt(4);
-    return candidates.anyMatch(
-        key ->
-            FirstCertification.hashedKey(key.verificationKey(), created).asBuffer().equals(packet));
+    return candidates.anyMatch(key ->
+        FirstCertification.hashedKey(key.verificationKey(), created).asBuffer().equals(packet));
   }
 
   private static boolean isTrailer(ByteBuffer rest) {

@@ -65,12 +65,11 @@ public record PauseReceipt(int v, String ring, String device, String pause, bool
     return ring.keys().stream()
         .filter(key -> !key.deleted() && !key.name().equals(RingRecord.SWA))
         .filter(key -> !pause.scope().equals(Pause.KEY) || key.name().equals(pause.name()))
-        .filter(
-            key ->
-                key.record().devices().stream()
-                        .filter(one -> !devices.contains(one.name()) && !ring.revokes(one.name()))
-                        .count()
-                    >= key.record().threshold())
+        .filter(key ->
+            key.record().devices().stream()
+                    .filter(one -> !devices.contains(one.name()) && !ring.revokes(one.name()))
+                    .count()
+                >= key.record().threshold())
         .map(Ring.KeySet::name)
         .toList();
   }

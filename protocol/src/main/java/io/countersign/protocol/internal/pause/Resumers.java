@@ -41,11 +41,10 @@ public record Resumers(Ring ring, String key, Instant now) {
     return seats()
         .map(RingRecord.AgentEntry::name)
         .flatMap(name -> role(name).map(Delegations.Role::holders).orElse(List.of(name)).stream())
-        .filter(
-            name ->
-                ring.agent(name)
-                    .filter(card -> !ring.revokes(card) && card.notAfter() >= now.getEpochSecond())
-                    .isPresent())
+        .filter(name ->
+            ring.agent(name)
+                .filter(card -> !ring.revokes(card) && card.notAfter() >= now.getEpochSecond())
+                .isPresent())
         .distinct()
         .sorted()
         .toList();

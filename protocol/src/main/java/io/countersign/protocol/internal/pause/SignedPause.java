@@ -46,11 +46,10 @@ public record SignedPause(Jws jws, Pause pause) {
 
   /** Returns true if {@link #verified} would accept this pause. */
   public boolean verifies(Ring ring, Instant now) {
-    return passes(
-        () -> {
-          pause.requireAllowed(ring, now);
-          requireSigned(jws, pause.person(), ring);
-        });
+    return passes(() -> {
+      pause.requireAllowed(ring, now);
+      requireSigned(jws, pause.person(), ring);
+    });
   }
 
   /** Returns true if {@link #requireAuthentic} accepts this pause. No later record undoes that. */
@@ -68,10 +67,8 @@ public record SignedPause(Jws jws, Pause pause) {
     Pause.require(pause.ring().equals(ring.genesis().hex()), "pause", "is for another ring");
     Ring.Agent card =
         ring.card(pause.person(), jws.keyId())
-            .orElseThrow(
-                () ->
-                    new EvidenceException(
-                        "pause:signature", pause.person() + " never had this card"));
+            .orElseThrow(() ->
+                new EvidenceException("pause:signature", pause.person() + " never had this card"));
     jws.verify("RS256", card.serial(), card::verify, "pause:signature");
     Pause.require(hasTarget(ring), "pause:target", "the ring has no " + pause.target());
   }

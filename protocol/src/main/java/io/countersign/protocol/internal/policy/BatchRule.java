@@ -57,10 +57,9 @@ public final class BatchRule {
   public static boolean isForFiles(Mandate batch) {
     return isInRelease(batch)
         || IntStream.range(0, batch.entries().size())
-            .anyMatch(
-                slot ->
-                    RequestKind.of(batch.entries().get(slot)).signsFiles()
-                        && !isListedAsAboutKey(batch, slot));
+            .anyMatch(slot ->
+                RequestKind.of(batch.entries().get(slot)).signsFiles()
+                    && !isListedAsAboutKey(batch, slot));
   }
 
   /** Returns true if a request's name, subject or bytes are those of a signature over a key. */

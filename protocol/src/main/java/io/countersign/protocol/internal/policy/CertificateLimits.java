@@ -152,12 +152,11 @@ final class CertificateLimits {
       Bound.MAX_PATH_LENGTH.in(limits).ifPresent(most -> requirePath(basic.orElseThrow(), most));
       names.requireConstraints(
           extension(Extension.nameConstraints, NameConstraints::getInstance)
-              .filter(
-                  unused ->
-                      certificate
-                          .getExtensions()
-                          .getExtension(Extension.nameConstraints)
-                          .isCritical()));
+              .filter(unused ->
+                  certificate
+                      .getExtensions()
+                      .getExtension(Extension.nameConstraints)
+                      .isCritical()));
     }
   }
 
@@ -210,12 +209,11 @@ final class CertificateLimits {
 
   private boolean mayServe() {
     return usages()
-        .map(
-            all ->
-                all.hasKeyPurposeId(KeyPurposeId.id_kp_serverAuth)
-                    || all.hasKeyPurposeId(KeyPurposeId.anyExtendedKeyUsage)
-                    || all.hasKeyPurposeId(KeyPurposeId.id_kp_msSGC)
-                    || all.hasKeyPurposeId(KeyPurposeId.id_kp_nsSGC))
+        .map(all ->
+            all.hasKeyPurposeId(KeyPurposeId.id_kp_serverAuth)
+                || all.hasKeyPurposeId(KeyPurposeId.anyExtendedKeyUsage)
+                || all.hasKeyPurposeId(KeyPurposeId.id_kp_msSGC)
+                || all.hasKeyPurposeId(KeyPurposeId.id_kp_nsSGC))
         .orElse(true);
   }
 

@@ -80,11 +80,10 @@ public record NameLimits(List<NameRule> permitted, List<NameRule> excluded) {
       case GeneralName.otherName ->
           requirePrincipal(
               PrincipalNames.read(name)
-                  .orElseThrow(
-                      () ->
-                          new Breach(
-                              "it has an otherName that is no well-formed user principal name,"
-                                  + " which no rule can permit")));
+                  .orElseThrow(() ->
+                      new Breach(
+                          "it has an otherName that is no well-formed user principal name,"
+                              + " which no rule can permit")));
       case GeneralName.iPAddress -> {
         byte[] address = ASN1OctetString.getInstance(name.getName()).getOctets();
         require(NameRule.Range.of(address, address.length * 8));

@@ -371,12 +371,11 @@ public final class SigningRule {
               .formatted(key.name()));
     }
     return ContentKind.ofSigningInput(content)
-        .flatMap(
-            kind ->
-                violation(
-                    Reason.KIND,
-                    "the document is a signing input of type %s, which key %s refuses; %s"
-                        .formatted(kind.purpose(), key.name(), lifting(key))));
+        .flatMap(kind ->
+            violation(
+                Reason.KIND,
+                "the document is a signing input of type %s, which key %s refuses; %s"
+                    .formatted(kind.purpose(), key.name(), lifting(key))));
   }
 
   private static Optional<Violation> checkTyped(KeyRecord key, String purpose, byte[] content) {

@@ -41,11 +41,9 @@ final class SshLimits {
     now.ifPresent(time -> validity.requireNotBackdated(limits, time));
     Bound.MIN_KEY_BITS
         .in(limits)
-        .ifPresent(
-            least ->
-                Breach.unless(
-                    certificate.strength() >= least,
-                    "its key is weaker than min-key-bits, " + least));
+        .ifPresent(least ->
+            Breach.unless(
+                certificate.strength() >= least, "its key is weaker than min-key-bits, " + least));
   }
 
   /** Refuses wildcards, which in OpenSSH also match dots. */

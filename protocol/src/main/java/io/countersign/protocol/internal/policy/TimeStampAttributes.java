@@ -82,12 +82,11 @@ public final class TimeStampAttributes {
 
   private static void requireTime(ASN1Sequence info, Duration tolerance, Optional<Instant> now) {
     Instant time = Der.time(ASN1GeneralizedTime.getInstance(info.getObjectAt(TIME)));
-    now.ifPresent(
-        own ->
-            Breach.unlessTimely(
-                Duration.between(time, own).abs().compareTo(tolerance) <= 0,
-                "its time is %s, the clock here says %s, and time-tolerance is %s"
-                    .formatted(time, own, Durations.text(tolerance))));
+    now.ifPresent(own ->
+        Breach.unlessTimely(
+            Duration.between(time, own).abs().compareTo(tolerance) <= 0,
+            "its time is %s, the clock here says %s, and time-tolerance is %s"
+                .formatted(time, own, Durations.text(tolerance))));
   }
 
   /** A token must not claim more than the devices have checked. */

@@ -68,11 +68,10 @@ record Validity(Instant from, Instant until) {
   void requireNotBackdated(AccessPolicy.Limits limits, Instant now) {
     Bound.MAX_BACKDATING
         .in(limits)
-        .ifPresent(
-            seconds ->
-                Breach.unlessTimely(
-                    !from.isBefore(now.minusSeconds(seconds)),
-                    "it begins at %s, and max-backdating is %s, which includes the time for approval"
-                        .formatted(from, Bound.MAX_BACKDATING.text(seconds))));
+        .ifPresent(seconds ->
+            Breach.unlessTimely(
+                !from.isBefore(now.minusSeconds(seconds)),
+                "it begins at %s, and max-backdating is %s, which includes the time for approval"
+                    .formatted(from, Bound.MAX_BACKDATING.text(seconds))));
   }
 }

@@ -62,12 +62,10 @@ public final class RingSites {
   /** Returns a site's approvers' node, unless it is revoked. It keeps its name in a rebuild. */
   public static Optional<String> approvers(Ring ring, String site) {
     return lineage(ring, site).stream()
-        .flatMap(
-            device ->
-                inForce(ring, device, APPROVERS_SUFFIX, Role.AGENTS)
-                    .filter(
-                        node -> firstPort(ring, node) == firstPort(ring, device) + APPROVERS_OFFSET)
-                    .stream())
+        .flatMap(device ->
+            inForce(ring, device, APPROVERS_SUFFIX, Role.AGENTS)
+                .filter(node -> firstPort(ring, node) == firstPort(ring, device) + APPROVERS_OFFSET)
+                .stream())
         .findFirst();
   }
 
@@ -88,10 +86,9 @@ public final class RingSites {
   public static List<String> cardsAt(Ring ring, String node) {
     return ring.record().agents().stream()
         .filter(card -> !card.revoked())
-        .filter(
-            card ->
-                card.node().equals(node)
-                    || ring.policy().delegations().trustedBy(card.name()).contains(node))
+        .filter(card ->
+            card.node().equals(node)
+                || ring.policy().delegations().trustedBy(card.name()).contains(node))
         .map(card -> card.name())
         .distinct()
         .toList();

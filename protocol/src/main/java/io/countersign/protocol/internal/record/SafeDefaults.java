@@ -43,11 +43,10 @@ public final class SafeDefaults {
   public static List<AccessPolicy.Requester> unbound(Ring ring) {
     return ring.policy().requesters().stream()
         .filter(one -> !ring.revokes(one.name()))
-        .filter(
-            one ->
-                one.oidc() != null
-                    && canBindKey(one.oidc().issuer())
-                    && !JobCredential.bindsKey(one.oidc(), ring.genesis()))
+        .filter(one ->
+            one.oidc() != null
+                && canBindKey(one.oidc().issuer())
+                && !JobCredential.bindsKey(one.oidc(), ring.genesis()))
         .toList();
   }
 
@@ -60,18 +59,15 @@ public final class SafeDefaults {
     return ring.policy()
         .requester(OPERATOR)
         .filter(rights -> rights.person().isEmpty() && !ring.revokes(OPERATOR))
-        .flatMap(
-            rights ->
-                ring.record().agents().stream()
-                    .filter(
-                        agent -> !agent.revoked() && ring.policy().person(agent.name()).isPresent())
-                    .map(RingRecord.AgentEntry::name)
-                    .findFirst()
-                    .filter(
-                        person ->
-                            ring.keys().stream()
-                                .filter(key -> !key.deleted() && rights.keys().contains(key.name()))
-                                .allMatch(key -> signsWithout(ring, key, person))));
+        .flatMap(rights ->
+            ring.record().agents().stream()
+                .filter(agent -> !agent.revoked() && ring.policy().person(agent.name()).isPresent())
+                .map(RingRecord.AgentEntry::name)
+                .findFirst()
+                .filter(person ->
+                    ring.keys().stream()
+                        .filter(key -> !key.deleted() && rights.keys().contains(key.name()))
+                        .allMatch(key -> signsWithout(ring, key, person))));
   }
 
   /** Returns true if the admin key has {@link #SPARE} approvers at enough devices. */
@@ -87,13 +83,12 @@ public final class SafeDefaults {
 
   /** Sets whether people count for their own changes of the ring. */
   public static RingChange withSelfApproval(RingChange change, Ring ring, boolean on) {
-    return change.policy(
-        policy -> {
-          AccessPolicy.Key old = policy.key(RingRecord.SWA).orElse(ring.settings(RingRecord.SWA));
-          return policy.with(
-              new AccessPolicy.Key(
-                  old.name(), old.quorums(), on, old.veto(), old.chained(), old.ownerConsent()));
-        });
+    return change.policy(policy -> {
+      AccessPolicy.Key old = policy.key(RingRecord.SWA).orElse(ring.settings(RingRecord.SWA));
+      return policy.with(
+          new AccessPolicy.Key(
+              old.name(), old.quorums(), on, old.veto(), old.chained(), old.ownerConsent()));
+    });
   }
 
   /**

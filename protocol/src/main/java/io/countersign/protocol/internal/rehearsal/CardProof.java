@@ -35,10 +35,8 @@ public final class CardProof {
     this.question =
         enrolled
             .map(card -> SealedBox.seal(card.agreement(), context, secret.toByteArray()))
-            .map(
-                box ->
-                    new Question(
-                        name, plain.challenge(), Octets.EMPTY, box.ephemeral(), box.sealed()))
+            .map(box ->
+                new Question(name, plain.challenge(), Octets.EMPTY, box.ephemeral(), box.sealed()))
             .orElse(plain);
   }
 

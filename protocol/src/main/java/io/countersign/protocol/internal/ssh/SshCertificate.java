@@ -194,10 +194,8 @@ public record SshCertificate(
 
   private static byte[] encoded(Map<String, String> pairs) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    pairs.forEach(
-        (name, value) ->
-            out.writeBytes(
-                strings(utf8(name), value.isEmpty() ? new byte[0] : strings(utf8(value)))));
+    pairs.forEach((name, value) ->
+        out.writeBytes(strings(utf8(name), value.isEmpty() ? new byte[0] : strings(utf8(value)))));
     return out.toByteArray();
   }
 

@@ -87,10 +87,8 @@ public record NamedFile(
   /** Returns the request's subject, if it has one. */
   public static Optional<NamedFile> stated(SigningRequest request) {
     return Optional.ofNullable(request.subject())
-        .map(
-            one ->
-                new NamedFile(
-                    one.name(), one.size(), one.sha256(), one.format(), one.parameters()));
+        .map(one ->
+            new NamedFile(one.name(), one.size(), one.sha256(), one.format(), one.parameters()));
   }
 
   /** Returns the file's name, or else the request's. */

@@ -36,10 +36,9 @@ public final class SignedPath {
    */
   public static Optional<String> of(SigningRequest request) {
     return NamedFile.stated(request)
-        .flatMap(
-            file ->
-                Optional.ofNullable(file.parameters().get(DIRECTORY))
-                    .map(where -> where.equals(".") ? file.name() : where + "/" + file.name()))
+        .flatMap(file ->
+            Optional.ofNullable(file.parameters().get(DIRECTORY))
+                .map(where -> where.equals(".") ? file.name() : where + "/" + file.name()))
         .map(SignedPath::composed);
   }
 

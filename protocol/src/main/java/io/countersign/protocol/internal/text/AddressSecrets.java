@@ -41,10 +41,9 @@ public final class AddressSecrets {
     }
     return ADDRESS
         .matcher(LOGIN.matcher(text).replaceAll("$1" + HIDDEN + "@"))
-        .replaceAll(
-            address ->
-                Matcher.quoteReplacement(
-                    SECRET_PARAMETER.matcher(address.group()).replaceAll("$1" + HIDDEN)));
+        .replaceAll(address ->
+            Matcher.quoteReplacement(
+                SECRET_PARAMETER.matcher(address.group()).replaceAll("$1" + HIDDEN)));
   }
 
   /**

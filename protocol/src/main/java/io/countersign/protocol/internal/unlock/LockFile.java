@@ -118,9 +118,8 @@ public record LockFile(
     Map<String, byte[]> opened = new HashMap<>();
     without(names.negate())
         .files
-        .forEach(
-            (name, box) ->
-                opened.put(name, box.open(key, context(name)).orElseThrow(this::damaged)));
+        .forEach((name, box) ->
+            opened.put(name, box.open(key, context(name)).orElseThrow(this::damaged)));
     return opened;
   }
 

@@ -123,13 +123,12 @@ public record UnlockGroup(
             .filter(found -> found > 0)
             .flatMap(found -> shares.get(found - 1).open(card, context(record, name)))
             .filter(opened -> opened.length == length)
-            .orElseThrow(
-                () ->
-                    new EvidenceException(
-                        "unlock:card",
-                        "this card of %s has no part in the lock of %s: %d of %s must unlock it first"
-                            .formatted(
-                                name, device, keepers.need(), String.join(", ", keepers.names()))));
+            .orElseThrow(() ->
+                new EvidenceException(
+                    "unlock:card",
+                    "this card of %s has no part in the lock of %s: %d of %s must unlock it first"
+                        .formatted(
+                            name, device, keepers.need(), String.join(", ", keepers.names()))));
     ByteBuffer plain = ByteBuffer.wrap(bytes);
     List<byte[]> rows = new ArrayList<>();
     for (int row = 0; row < record.phf().size(); row++) {

@@ -126,9 +126,8 @@ public final class UnlockOffer {
     Map<Integer, List<CapsuleOpening.Part>> parts = new TreeMap<>();
     answers.stream()
         .limit(keepers().need())
-        .forEach(
-            answer ->
-                parts.put(keepers().index(answer.agent()), parts(request, answer, recipient)));
+        .forEach(answer ->
+            parts.put(keepers().index(answer.agent()), parts(request, answer, recipient)));
     if (parts.size() < record.threshold().t()) {
       throw new CheckFailed("capsule:root", "need the answers of " + keepers().need() + " cards");
     }
@@ -145,9 +144,8 @@ public final class UnlockOffer {
             .findFirst()
             .flatMap(card -> decrypt(request, answer, card, recipient))
             .filter(opened -> opened.length == answerBytes())
-            .orElseThrow(
-                () ->
-                    new CheckFailed("unlock:answer", "that card did not make it for this request"));
+            .orElseThrow(() ->
+                new CheckFailed("unlock:answer", "that card did not make it for this request"));
     ByteBuffer plain = ByteBuffer.wrap(bytes);
     List<CapsuleOpening.Part> rows = new ArrayList<>();
     while (plain.hasRemaining()) {

@@ -73,14 +73,11 @@ public final class DomainRoots {
   public static boolean isEntry(Services services, Services.Engine engine) {
     return services
         .domain(engine.domain())
-        .filter(
-            domain ->
-                engine.equals(entry(domain))
-                    || IntStream.rangeClosed(2, version(services, domain))
-                        .anyMatch(
-                            n ->
-                                engine.equals(rotation(domain, n))
-                                    || engine.equals(retirement(domain, n))))
+        .filter(domain ->
+            engine.equals(entry(domain))
+                || IntStream.rangeClosed(2, version(services, domain))
+                    .anyMatch(n ->
+                        engine.equals(rotation(domain, n)) || engine.equals(retirement(domain, n))))
         .isPresent();
   }
 

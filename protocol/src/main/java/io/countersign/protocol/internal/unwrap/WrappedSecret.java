@@ -77,12 +77,11 @@ public record WrappedSecret(
   static Ring.KeySet keyIn(Ring ring, String name) {
     return ring.key(name)
         .filter(found -> !found.deleted() && found.record().unwraps())
-        .orElseThrow(
-            () ->
-                new EvidenceException(
-                    "unwrap:key",
-                    "ring %s has no key '%s' of purpose unwrap: see 'countersign status'"
-                        .formatted(ring.name(), Name.printable(name))));
+        .orElseThrow(() ->
+            new EvidenceException(
+                "unwrap:key",
+                "ring %s has no key '%s' of purpose unwrap: see 'countersign status'"
+                    .formatted(ring.name(), Name.printable(name))));
   }
 
   @Override
@@ -101,11 +100,10 @@ public record WrappedSecret(
     try (CapsuleKey inner = inner(capsule, UnwrapDocument.label(key, requester, what), root)) {
       return inner
           .open(blob)
-          .orElseThrow(
-              () ->
-                  new EvidenceException(
-                      "unwrap:blob",
-                      "the stored copy of " + what + " is damaged: restore it from a backup"));
+          .orElseThrow(() ->
+              new EvidenceException(
+                  "unwrap:blob",
+                  "the stored copy of " + what + " is damaged: restore it from a backup"));
     } finally {
       Arrays.fill(root, (byte) 0);
     }

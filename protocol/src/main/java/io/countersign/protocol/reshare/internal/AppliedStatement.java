@@ -75,15 +75,14 @@ public record AppliedStatement(
       Ring ring, Ring.KeySet key, Collection<AppliedStatement> valid) {
     // The holders of an ended epoch may never have been sent its commit.
     return Stream.concat(Stream.of(key), KeyEpochs.former(ring, key).stream())
-        .flatMap(
-            epoch -> {
-              List<String> behind = new ArrayList<>(silent(ring, epoch, valid));
-              behind.removeAll(movedOn(ring, key, epoch));
-              int revoked = epoch.n() - holders(ring, epoch).size();
-              return behind.size() + revoked >= epoch.record().threshold()
-                  ? behind.stream()
-                  : Stream.empty();
-            })
+        .flatMap(epoch -> {
+          List<String> behind = new ArrayList<>(silent(ring, epoch, valid));
+          behind.removeAll(movedOn(ring, key, epoch));
+          int revoked = epoch.n() - holders(ring, epoch).size();
+          return behind.size() + revoked >= epoch.record().threshold()
+              ? behind.stream()
+              : Stream.empty();
+        })
         .distinct()
         .toList();
   }

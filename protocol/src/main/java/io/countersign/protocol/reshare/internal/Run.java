@@ -188,12 +188,11 @@ public final class Run {
     }
     return ContinuityKeys.list(
         order.devices().stream()
-            .map(
-                holder ->
-                    header.keys().stream()
-                        .filter(key -> key.device().equals(holder.name()))
-                        .findAny()
-                        .flatMap(SignedKey::nextContinuityKey))
+            .map(holder ->
+                header.keys().stream()
+                    .filter(key -> key.device().equals(holder.name()))
+                    .findAny()
+                    .flatMap(SignedKey::nextContinuityKey))
             .toList());
   }
 

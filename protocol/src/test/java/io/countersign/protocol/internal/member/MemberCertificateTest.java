@@ -105,14 +105,13 @@ class MemberCertificateTest {
             .hex();
     assertThat(ring.key(TestRing.MAIN).orElseThrow().families().values())
         .isNotEmpty()
-        .allSatisfy(
-            sharing -> {
-              for (int row = 0; row < sharing.verificationValues().size(); row++) {
-                assertThat(sharing.verificationValues().get(row))
-                    .filteredOn(value -> stated.contains(value.toString(16)))
-                    .containsExactly(sharing.verificationValue(row, 2));
-              }
-            });
+        .allSatisfy(sharing -> {
+          for (int row = 0; row < sharing.verificationValues().size(); row++) {
+            assertThat(sharing.verificationValues().get(row))
+                .filteredOn(value -> stated.contains(value.toString(16)))
+                .containsExactly(sharing.verificationValue(row, 2));
+          }
+        });
     for (String other :
         List.of(
             "device-1.main",
@@ -121,10 +120,8 @@ class MemberCertificateTest {
             "device-2.",
             "ada.main",
             "device-2")) {
-      assertThatThrownBy(
-              () ->
-                  MemberCertificate.require(
-                      ring, request("certificate-of-" + other, content), content))
+      assertThatThrownBy(() ->
+              MemberCertificate.require(ring, request("certificate-of-" + other, content), content))
           .hasMessageContaining("content:certificate");
     }
   }

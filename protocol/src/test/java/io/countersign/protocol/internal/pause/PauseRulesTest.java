@@ -39,10 +39,8 @@ class PauseRulesTest {
       RingChange change = people.add(RingChange.of(ring), name, DEVICES);
       String card = Octets.of(people.card(name).getPublic().getEncoded()).hex();
       long end = now.plus(Duration.ofDays(800)).getEpochSecond();
-      DEVICES.forEach(
-          device ->
-              change.put(
-                  new RingRecord.AgentEntry(name, device, "", card, end, false, List.of(key))));
+      DEVICES.forEach(device ->
+          change.put(new RingRecord.AgentEntry(name, device, "", card, end, false, List.of(key))));
       people.take(ring, change);
     }
   }

@@ -86,15 +86,9 @@ class RepairTest {
   private static Octets batch(String... purposes) {
     return Batch.of(
             Stream.of(purposes)
-                .map(
-                    purpose ->
-                        new Batch.Entry(
-                            "a",
-                            purpose,
-                            UnsignedRequests.RSA.label(),
-                            1,
-                            FILE.sha256().hex(),
-                            FILE))
+                .map(purpose ->
+                    new Batch.Entry(
+                        "a", purpose, UnsignedRequests.RSA.label(), 1, FILE.sha256().hex(), FILE))
                 .toList())
         .encode();
   }

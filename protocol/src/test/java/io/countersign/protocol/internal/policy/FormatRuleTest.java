@@ -161,10 +161,9 @@ class FormatRuleTest {
     Octets hash = UnsignedRequests.hash(ED25519, Octets.ofHex(packets));
 
     OwnStatements.require(ring, edwards, FormatGroup.OPENPGP, certification("A", hash), hash);
-    assertThatThrownBy(
-            () ->
-                OwnStatements.require(
-                    ring, edwards, FormatGroup.OPENPGP, certification("B", hash), hash))
+    assertThatThrownBy(() ->
+            OwnStatements.require(
+                ring, edwards, FormatGroup.OPENPGP, certification("B", hash), hash))
         .hasMessageContaining("not a signature over");
   }
 

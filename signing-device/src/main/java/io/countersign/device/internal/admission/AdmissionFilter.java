@@ -29,23 +29,22 @@ public final class AdmissionFilter {
       String name,
       Function<InboundBudget, Behavior<T>> behind,
       Function<SealedEnvelope, T> arrived) {
-    return Behaviors.setup(
-        context -> {
-          InboundBudget inbound = new InboundBudget(bytes);
-          ActorRef<T> inside = context.spawn(behind.apply(inbound), name);
-          context.watch(inside);
-          return Behaviors.receive(SealedEnvelope.class)
-              .onMessage(
-                  SealedEnvelope.class,
-                  message -> {
-                    if (inbound.admit(message)) {
-                      inside.tell(arrived.apply(message));
-                    }
-                    return Behaviors.same();
-                  })
-              .onSignal(ChildFailed.class, AdmissionFilter::failed)
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      InboundBudget inbound = new InboundBudget(bytes);
+      ActorRef<T> inside = context.spawn(behind.apply(inbound), name);
+      context.watch(inside);
+      return Behaviors.receive(SealedEnvelope.class)
+          .onMessage(
+              SealedEnvelope.class,
+              message -> {
+                if (inbound.admit(message)) {
+                  inside.tell(arrived.apply(message));
+                }
+                return Behaviors.same();
+              })
+          .onSignal(ChildFailed.class, AdmissionFilter::failed)
+          .build();
+    });
   }
 
   /** Rethrows a child's failure, so that the parent's watcher sees the original cause. */

@@ -55,14 +55,13 @@ public final class LockOutTracker {
     if (policy.failures() == 0) {
       return;
     }
-    logged.forEach(
-        (name, kept) -> {
-          Sender sender = new Sender();
-          sender.times = kept.times();
-          sender.until = now.plus(kept.left(wall));
-          sender.last = sender.until;
-          senders.put(name, sender);
-        });
+    logged.forEach((name, kept) -> {
+      Sender sender = new Sender();
+      sender.times = kept.times();
+      sender.until = now.plus(kept.left(wall));
+      sender.last = sender.until;
+      senders.put(name, sender);
+    });
   }
 
   /** Counts a failure, and returns the lock-out if this failure triggers one. */
@@ -104,14 +103,13 @@ public final class LockOutTracker {
    */
   public Optional<Refusal> refusal(String by, String name, Duration now) {
     return left(name, now)
-        .map(
-            left -> {
-              String detail =
-                  "%s has locked %s out for %d s more: its messages failed too many checks"
-                      .formatted(by, name, left.toSeconds());
-              long retryAfter = left.toMillis() + 1;
-              return new Refusal(Refusal.Code.BUSY, "sender:locked-out", detail, 0, 0, retryAfter);
-            });
+        .map(left -> {
+          String detail =
+              "%s has locked %s out for %d s more: its messages failed too many checks"
+                  .formatted(by, name, left.toSeconds());
+          long retryAfter = left.toMillis() + 1;
+          return new Refusal(Refusal.Code.BUSY, "sender:locked-out", detail, 0, 0, retryAfter);
+        });
   }
 
   /** Returns the current lock-outs, sorted by sender. */

@@ -202,12 +202,11 @@ public final class PrepareChecks {
   private Ring.KeySet key(SigningRequest request) {
     Ring.KeySet key =
         ring.key(request.key())
-            .orElseThrow(
-                () ->
-                    new RefusalException(
-                        Code.BAD_REQUEST,
-                        "request:key",
-                        "the ring has no key named '" + request.key() + "'"));
+            .orElseThrow(() ->
+                new RefusalException(
+                    Code.BAD_REQUEST,
+                    "request:key",
+                    "the ring has no key named '" + request.key() + "'"));
     if (key.deleted()) {
       throw new RefusalException(Code.EXPIRED, "request:key", "key " + key.name() + " was deleted");
     }
@@ -216,12 +215,11 @@ public final class PrepareChecks {
 
   private int index(Ring.KeySet key) {
     return key.indexOf(self.name())
-        .orElseThrow(
-            () ->
-                new RefusalException(
-                    Code.BAD_REQUEST,
-                    "request:device",
-                    self.name() + " holds no share of key " + key.name()));
+        .orElseThrow(() ->
+            new RefusalException(
+                Code.BAD_REQUEST,
+                "request:device",
+                self.name() + " holds no share of key " + key.name()));
   }
 
   /**
@@ -314,12 +312,11 @@ public final class PrepareChecks {
     }
     PublicRecord record =
         key.sharing(planned)
-            .orElseThrow(
-                () ->
-                    new RefusalException(
-                        Code.BAD_REQUEST,
-                        "header:mode",
-                        "key " + key.name() + " has no family for mode " + mode.label()));
+            .orElseThrow(() ->
+                new RefusalException(
+                    Code.BAD_REQUEST,
+                    "header:mode",
+                    "key " + key.name() + " has no family for mode " + mode.label()));
     List<String> allowed = key.record().algorithms().getOrDefault(mode.label(), List.of());
     if (!allowed.contains(request.alg())) {
       throw new RefusalException(

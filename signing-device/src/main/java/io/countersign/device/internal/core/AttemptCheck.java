@@ -94,15 +94,11 @@ final class AttemptCheck {
     Attempt attempt =
         ledger
             .attempt(request, number)
-            .orElseThrow(
-                () ->
-                    new RefusalException(
-                        Code.BAD_REQUEST,
-                        "attempt:unknown",
-                        "this device gave no vote for attempt "
-                            + number
-                            + " of request "
-                            + request));
+            .orElseThrow(() ->
+                new RefusalException(
+                    Code.BAD_REQUEST,
+                    "attempt:unknown",
+                    "this device gave no vote for attempt " + number + " of request " + request));
     if (!attempt.header().octets().equals(header)) {
       throw new RefusalException(
           Code.BAD_REQUEST, "header:hash", "got " + header + ", voted for " + attempt.header());
@@ -177,25 +173,23 @@ final class AttemptCheck {
   private Known known(Octets request, Attempt attempt, SigningRequest asked, SigningMode mode) {
     Ring.KeySet key =
         ring.key(asked.key())
-            .orElseThrow(
-                () ->
-                    new RefusalException(
-                        Code.ATTEMPT_USED,
-                        "request:key",
-                        "the ring has no key named " + asked.key() + " any more"));
+            .orElseThrow(() ->
+                new RefusalException(
+                    Code.ATTEMPT_USED,
+                    "request:key",
+                    "the ring has no key named " + asked.key() + " any more"));
     PublicRecord record =
         key.sharing(mode)
             .filter(found -> holdings.isUsable(found.keyId()))
-            .orElseThrow(
-                () ->
-                    new RefusalException(
-                        Code.NOT_READY,
-                        "share",
-                        "the share of key "
-                            + key.name()
-                            + " for mode "
-                            + mode.label()
-                            + ", cannot be used: see the device's log and status"));
+            .orElseThrow(() ->
+                new RefusalException(
+                    Code.NOT_READY,
+                    "share",
+                    "the share of key "
+                        + key.name()
+                        + " for mode "
+                        + mode.label()
+                        + ", cannot be used: see the device's log and status"));
     sessions.requireActive(key, attempt.plan().signers());
     SessionHeader header =
         sessions.header(

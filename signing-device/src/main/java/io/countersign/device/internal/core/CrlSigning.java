@@ -107,12 +107,11 @@ final class CrlSigning {
     Optional<CrlContents> crl =
         pending
             .find(attempt.request())
-            .orElseThrow(
-                () ->
-                    new RefusalException(
-                        Code.ATTEMPT_USED,
-                        "attempt:retired",
-                        "this device no longer has the CRL that it voted for: plan a new attempt"))
+            .orElseThrow(() ->
+                new RefusalException(
+                    Code.ATTEMPT_USED,
+                    "attempt:retired",
+                    "this device no longer has the CRL that it voted for: plan a new attempt"))
             .crl();
     Step next = step.with(step.state().with(pending.without(attempt.request())));
     if (crl.isEmpty()) {

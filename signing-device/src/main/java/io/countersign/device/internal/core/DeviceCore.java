@@ -332,10 +332,9 @@ public final class DeviceCore {
     Optional<Octets> record =
         Optional.ofNullable(prepare.content())
             .filter(content -> ringRecord > 0)
-            .map(
-                content ->
-                    new RecordVote(ring, self.name(), holdings)
-                        .withConsents(content, prepare.approvals()));
+            .map(content ->
+                new RecordVote(ring, self.name(), holdings)
+                    .withConsents(content, prepare.approvals()));
     PendingCrls crls = CrlSigning.beforeVote(step.state(), ring, checked, prepare.content(), now);
     AttemptLedger withRoom = room.require(ledger, checked, ringRecord, now);
     admit(checked, prepare);

@@ -162,19 +162,18 @@ final class SerialSigning {
     attempt
         .place()
         .filter(begun -> !begun.equals(asked))
-        .ifPresent(
-            begun -> {
-              throw new RefusalException(
-                  Code.ATTEMPT_USED,
-                  "hop:reuse",
-                  "this device began hop "
-                      + begun.position()
-                      + " of the attempt with earlier hops "
-                      + begun.earlier()
-                      + ", got hop "
-                      + asked.position()
-                      + " with "
-                      + asked.earlier());
-            });
+        .ifPresent(begun -> {
+          throw new RefusalException(
+              Code.ATTEMPT_USED,
+              "hop:reuse",
+              "this device began hop "
+                  + begun.position()
+                  + " of the attempt with earlier hops "
+                  + begun.earlier()
+                  + ", got hop "
+                  + asked.position()
+                  + " with "
+                  + asked.earlier());
+        });
   }
 }

@@ -78,12 +78,9 @@ public final class AlarmBoard {
   public List<AlarmCount> counts() {
     return counts.entrySet().stream()
         .filter(entry -> entry.getValue().get() > 0)
-        .map(
-            entry ->
-                new AlarmCount(
-                    entry.getKey().label(),
-                    entry.getKey().severity().label(),
-                    entry.getValue().get()))
+        .map(entry ->
+            new AlarmCount(
+                entry.getKey().label(), entry.getKey().severity().label(), entry.getValue().get()))
         .toList();
   }
 }

@@ -160,10 +160,8 @@ public final class MarkWriter implements Closeable {
       disk.shutdown();
       return;
     }
-    disk.execute(
-        () ->
-            attempted(last)
-                .ifPresent(why -> log.error("{} cannot save its hold: {}", device, why)));
+    disk.execute(() ->
+        attempted(last).ifPresent(why -> log.error("{} cannot save its hold: {}", device, why)));
     disk.shutdown();
     try {
       if (!disk.awaitTermination(MOST.toMillis(), TimeUnit.MILLISECONDS)) {

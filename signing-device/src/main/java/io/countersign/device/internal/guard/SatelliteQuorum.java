@@ -126,14 +126,13 @@ final class SatelliteQuorum {
   /** Lists each satellite's status: {@code sat-1=on}, {@code off} or {@code silent}. */
   List<String> statuses(State state, Duration now) {
     return policy.satellites().stream()
-        .map(
-            name ->
-                name
-                    + "="
-                    + Optional.ofNullable(state.statuses().get(name))
-                        .filter(word -> counts(word.sent(), now))
-                        .map(word -> word.on() ? "on" : "off")
-                        .orElse("silent"))
+        .map(name ->
+            name
+                + "="
+                + Optional.ofNullable(state.statuses().get(name))
+                    .filter(word -> counts(word.sent(), now))
+                    .map(word -> word.on() ? "on" : "off")
+                    .orElse("silent"))
         .toList();
   }
 

@@ -225,14 +225,13 @@ public final class AttemptLedger {
     if (act instanceof Voted voted) {
       OpenRequest open =
           request(voted.request())
-              .orElseGet(
-                  () ->
-                      new OpenRequest(
-                          voted.request(),
-                          voted.signed().request(),
-                          Map.of(),
-                          finished.highest(voted.request()),
-                          Octets.EMPTY));
+              .orElseGet(() ->
+                  new OpenRequest(
+                      voted.request(),
+                      voted.signed().request(),
+                      Map.of(),
+                      finished.highest(voted.request()),
+                      Octets.EMPTY));
       int added = open.attempt(voted.attempt()).isPresent() ? 0 : 1;
       SigningRequest asked = voted.signed().request();
       long record = binding(voted.ringRecord(), asked);
@@ -247,13 +246,11 @@ public final class AttemptLedger {
     }
     boolean gives = act instanceof DeviceEvent.Released || act instanceof DeviceEvent.HopStarted;
     return request(act.request())
-        .flatMap(
-            open ->
-                open.attempt(act.attempt())
-                    .map(
-                        attempt ->
-                            put(open.with(attempt.with(act)), 0)
-                                .with(gives ? promised(open, attempt) : promise)))
+        .flatMap(open ->
+            open.attempt(act.attempt())
+                .map(attempt ->
+                    put(open.with(attempt.with(act)), 0)
+                        .with(gives ? promised(open, attempt) : promise)))
         .orElseGet(() -> gives ? with(promise.given(act.request())) : this);
   }
 

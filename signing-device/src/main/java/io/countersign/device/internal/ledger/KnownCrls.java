@@ -68,10 +68,8 @@ public record KnownCrls(Map<String, KnownCrl> byKey) {
   public List<CrlNoted> snapshot() {
     List<CrlNoted> all = new ArrayList<>();
     new TreeMap<>(byKey)
-        .forEach(
-            (key, known) ->
-                all.addAll(
-                    entries(key, known.number(), known.digest(), known.revoked().entries())));
+        .forEach((key, known) ->
+            all.addAll(entries(key, known.number(), known.digest(), known.revoked().entries())));
     return all;
   }
 

@@ -69,12 +69,11 @@ public record OrderJournal(
    */
   boolean isForged(Ring ring) {
     return ring.key(key).stream()
-        .anyMatch(
-            current ->
-                candidates.stream()
-                    .filter(OrderJournal::isComplete)
-                    .filter(one -> current.record().families().containsValue(one.keyId().hex()))
-                    .anyMatch(one -> !ContinuityKeys.areListedIn(ring, current, one.signature())));
+        .anyMatch(current ->
+            candidates.stream()
+                .filter(OrderJournal::isComplete)
+                .filter(one -> current.record().families().containsValue(one.keyId().hex()))
+                .anyMatch(one -> !ContinuityKeys.areListedIn(ring, current, one.signature())));
   }
 
   /** Refuses a run that a later one has replaced. */

@@ -183,13 +183,12 @@ public final class Participant implements AutoCloseable {
     return ReshareOrder.pending(ring, now).stream()
         .filter(order -> order.id().equals(id))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new RefusalException(
-                    Code.NOT_READY,
-                    "reshare:order",
-                    "%s has record %d, in which this order is not pending"
-                        .formatted(self, ring.sequence())));
+        .orElseThrow(() ->
+            new RefusalException(
+                Code.NOT_READY,
+                "reshare:order",
+                "%s has record %d, in which this order is not pending"
+                    .formatted(self, ring.sequence())));
   }
 
   private OrderJournal journal(ReshareOrder order) throws IOException {
@@ -399,12 +398,11 @@ public final class Participant implements AutoCloseable {
     Ring.KeySet key =
         ring.key(name)
             .filter(found -> KeyEpochs.epoch(found) >= Math.max(1, epoch))
-            .orElseThrow(
-                () ->
-                    new RefusalException(
-                        Code.NOT_READY,
-                        "reshare:behind",
-                        self + " has not applied the record that starts this epoch"));
+            .orElseThrow(() ->
+                new RefusalException(
+                    Code.NOT_READY,
+                    "reshare:behind",
+                    self + " has not applied the record that starts this epoch"));
     clean(ring, now);
     List<AppliedStatement> valid =
         statements.stream().limit(key.n()).filter(one -> one.isValid(ring)).toList();

@@ -153,10 +153,9 @@ class PauseMessagesTest {
         new PauseMessage.Hold(
             pause.text(), TestPauses.receipt(MADE, "device-2", pause.id(), false));
 
-    assertThatThrownBy(
-            () ->
-                new PauseMessages(machines, self(), Octets::sha256)
-                    .answer(Step.of(state), TestRing.COORDINATOR, hold, now))
+    assertThatThrownBy(() ->
+            new PauseMessages(machines, self(), Octets::sha256)
+                .answer(Step.of(state), TestRing.COORDINATOR, hold, now))
         .hasMessageStartingWith("pause:endless");
   }
 }

@@ -45,9 +45,8 @@ class FinishedRequestsTest {
 
     assertThat(all.keep(NOW)).isSameAs(all);
     assertThat(expected)
-        .allSatisfy(
-            (id, highest) ->
-                assertThat(kept.highest(id(id))).isEqualTo(notAfter(id) < later ? 0 : highest));
+        .allSatisfy((id, highest) ->
+            assertThat(kept.highest(id(id))).isEqualTo(notAfter(id) < later ? 0 : highest));
   }
 
   /** A day of a busy ring: an addition must not copy what is there. */

@@ -134,12 +134,11 @@ final class AgentCalls {
    */
   String proposer(String pass) {
     String name =
-        holder(
-            () -> {
-              AgentCall call = AgentCall.authentic(pass, setup.ring());
-              requireMatches(call, "GET", PASS_TARGET);
-              return call;
-            });
+        holder(() -> {
+          AgentCall call = AgentCall.authentic(pass, setup.ring());
+          requireMatches(call, "GET", PASS_TARGET);
+          return call;
+        });
     ClientIdentity.requireProposer(name, setup.ring());
     return name;
   }
@@ -177,11 +176,10 @@ final class AgentCalls {
     String text =
         request
             .header(HEADER)
-            .orElseThrow(
-                () ->
-                    new EvidenceException(
-                        "call:missing",
-                        "an agent's call must be signed by their card, in the header " + HEADER));
+            .orElseThrow(() ->
+                new EvidenceException(
+                    "call:missing",
+                    "an agent's call must be signed by their card, in the header " + HEADER));
     AgentCall call = AgentCall.authentic(text, setup.ring());
     requireMatches(call, request.method(), request.target());
     return call;

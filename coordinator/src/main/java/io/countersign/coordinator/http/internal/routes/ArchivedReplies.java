@@ -41,12 +41,11 @@ record ArchivedReplies(HttpSetup setup, RequestHistory history, Executor disk) {
       return CompletableFuture.completedFuture(List.of());
     }
     return HistoryRoutes.available(history.startingWith(requester, prefix, RequestIds.MATCHES_MAX))
-        .thenApply(
-            entries ->
-                entries.stream()
-                    .map(one -> new RequestIds.Match(one.id(), one.name(), one.state()))
-                    .distinct()
-                    .toList());
+        .thenApply(entries ->
+            entries.stream()
+                .map(one -> new RequestIds.Match(one.id(), one.name(), one.state()))
+                .distinct()
+                .toList());
   }
 
   /**

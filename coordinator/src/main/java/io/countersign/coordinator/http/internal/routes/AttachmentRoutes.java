@@ -62,13 +62,11 @@ final class AttachmentRoutes {
 
   Route routes(Request request, String requester) {
     return concat(
-        pathEnd(
-            () ->
-                onPost(
-                    () ->
-                        bodies
-                            .read(request, AttachmentBody.class)
-                            .thenCompose(body -> store(requester, body.content())))),
+        pathEnd(() ->
+            onPost(() ->
+                bodies
+                    .read(request, AttachmentBody.class)
+                    .thenCompose(body -> store(requester, body.content())))),
         path("HASH", sha256 -> onGet(() -> show(sha256))));
   }
 
@@ -77,12 +75,11 @@ final class AttachmentRoutes {
       throw Problem.notFound("an attachment's name is its SHA-256: 64 lower-case hex digits");
     }
     return CaRoutes.orUnwritable(service.reading(storage -> intact(storage, sha256)))
-        .thenApply(
-            content ->
-                Routes.ok(
-                    new AttachmentBody(
-                        content.orElseThrow(
-                            () -> Problem.notYet("there is no attachment " + sha256)))));
+        .thenApply(content ->
+            Routes.ok(
+                new AttachmentBody(
+                    content.orElseThrow(
+                        () -> Problem.notYet("there is no attachment " + sha256)))));
   }
 
   private CompletionStage<Reply> store(String requester, Octets content) {
@@ -92,14 +89,13 @@ final class AttachmentRoutes {
     String sha256 = content.sha256().hex();
     requireRight(requester, sha256);
     return CaRoutes.orUnwritable(
-        service.writing(
-            storage -> {
-              if (intact(storage, sha256).isEmpty()) {
-                count(requester);
-                storage.write(FOLDER, sha256, content.toByteArray());
-              }
-              return Routes.ok(new StoredView(sha256));
-            }));
+        service.writing(storage -> {
+          if (intact(storage, sha256).isEmpty()) {
+            count(requester);
+            storage.write(FOLDER, sha256, content.toByteArray());
+          }
+          return Routes.ok(new StoredView(sha256));
+        }));
   }
 
   private void requireRight(String requester, String sha256) {

@@ -149,11 +149,10 @@ final class BodyReader {
     request
         .header("Content-Encoding")
         .filter(encoding -> !encoding.equalsIgnoreCase("identity"))
-        .ifPresent(
-            encoding -> {
-              throw Problem.unsupportedMediaType(
-                  "the body must not be compressed, got " + Name.printable(encoding));
-            });
+        .ifPresent(encoding -> {
+          throw Problem.unsupportedMediaType(
+              "the body must not be compressed, got " + Name.printable(encoding));
+        });
     if (!request.mediaType().equals(Reply.JSON)) {
       throw Problem.unsupportedMediaType(
           "the body must be application/json, got " + Name.printable(request.mediaType()));

@@ -139,20 +139,18 @@ final class CaRoutes {
     }
     return service
         .search(key, query, after, limit)
-        .exceptionally(
-            failure -> {
-              throw failure instanceof TimeoutException
-                  ? Problem.busy(
-                      "the certificates are being indexed: try again in a minute",
-                      Duration.ofSeconds(5))
-                  : failed(failure);
-            })
-        .thenApply(
-            page ->
-                Routes.ok(
-                    new PageView(
-                        page.certificates().stream().map(IssuedView::of).toList(),
-                        page.next().orElse(null))));
+        .exceptionally(failure -> {
+          throw failure instanceof TimeoutException
+              ? Problem.busy(
+                  "the certificates are being indexed: try again in a minute",
+                  Duration.ofSeconds(5))
+              : failed(failure);
+        })
+        .thenApply(page ->
+            Routes.ok(
+                new PageView(
+                    page.certificates().stream().map(IssuedView::of).toList(),
+                    page.next().orElse(null))));
   }
 
   private CompletionStage<Reply> certificate(Ring.KeySet key, String serial) {
@@ -160,23 +158,21 @@ final class CaRoutes {
       throw Problem.badRequest(
           "a serial number is written in hexadecimal, got '" + Name.printable(serial) + "'");
     }
-    return answer(
-        database ->
-            database
-                .certificate(key, new BigInteger(serial, 16))
-                .map(IssuedView::of)
-                .orElseThrow(() -> absent(key, "certificate with serial " + serial)));
+    return answer(database ->
+        database
+            .certificate(key, new BigInteger(serial, 16))
+            .map(IssuedView::of)
+            .orElseThrow(() -> absent(key, "certificate with serial " + serial)));
   }
 
   CompletionStage<Reply> crl(Ring.KeySet key) {
-    return answer(
-        database -> {
-          CaDatabase.Crl crl = database.crl(key).orElseThrow(() -> absent(key, "CRL"));
-          return new CrlView(
-              crl.number().map(BigInteger::toString).orElse(null),
-              crl.entry().request().hex(),
-              crl.entry().der());
-        });
+    return answer(database -> {
+      CaDatabase.Crl crl = database.crl(key).orElseThrow(() -> absent(key, "CRL"));
+      return new CrlView(
+          crl.number().map(BigInteger::toString).orElse(null),
+          crl.entry().request().hex(),
+          crl.entry().der());
+    });
   }
 
   /** Returns the certificates that a proposed CRL newly revokes. */
@@ -219,16 +215,13 @@ final class CaRoutes {
     if (!back.matches("[1-9][0-9]{0,8}")) {
       throw Problem.badRequest("back must be a number from 1");
     }
-    return answer(
-        database ->
-            database.formerChains(key).stream()
-                .skip(Long.parseLong(back) - 1)
-                .findFirst()
-                .map(
-                    one ->
-                        new FormerChainView(
-                            one.chain().certificates(), one.replaced().getEpochSecond()))
-                .orElseThrow(() -> absent(key, "such former chain")));
+    return answer(database ->
+        database.formerChains(key).stream()
+            .skip(Long.parseLong(back) - 1)
+            .findFirst()
+            .map(one ->
+                new FormerChainView(one.chain().certificates(), one.replaced().getEpochSecond()))
+            .orElseThrow(() -> absent(key, "such former chain")));
   }
 
   private static Problem absent(Ring.KeySet key, String what) {
@@ -262,20 +255,17 @@ final class CaRoutes {
   private CompletionStage<Reply> validation(Ring.KeySet key, Octets question) {
     AcmeTerms terms =
         AcmeTerms.of(ring, key.name())
-            .orElseThrow(
-                () ->
-                    Problem.notYet(
-                        "key " + key.name() + " is no ACME key: see 'countersign key limits'"));
+            .orElseThrow(() ->
+                Problem.notYet(
+                    "key " + key.name() + " is no ACME key: see 'countersign key limits'"));
     if (question.length() > QUESTION_BYTES_MAX) {
       throw Problem.badRequest("a question has at most " + QUESTION_BYTES_MAX + " bytes");
     }
     return issuerChecked(key, question)
         .thenCompose(checked -> service.askValidators(terms, checked))
-        .thenApply(
-            reports ->
-                Routes.ok(
-                    new ValidationView(
-                        reports, service.acmeServers().of(key.name()).orElse(null))));
+        .thenApply(reports ->
+            Routes.ok(
+                new ValidationView(reports, service.acmeServers().of(key.name()).orElse(null))));
   }
 
   private CompletionStage<Octets> issuerChecked(Ring.KeySet key, Octets question) {
@@ -284,13 +274,11 @@ final class CaRoutes {
       return CompletableFuture.completedFuture(question);
     }
     return lookUp(database -> database.chain(key).orElseThrow(() -> absent(key, "chain")))
-        .thenApply(
-            chain ->
-                refusing(
-                    () -> {
-                      named.get().requireOf(chain);
-                      return question;
-                    }));
+        .thenApply(chain ->
+            refusing(() -> {
+              named.get().requireOf(chain);
+              return question;
+            }));
   }
 
   private static <T> T refusing(Supplier<T> check) {
@@ -314,56 +302,50 @@ final class CaRoutes {
     requireRight(requester, key);
     return bodies
         .read(request, KeyChain.Body.class)
-        .thenCompose(
-            body ->
-                service
-                    .importChain(key, body.toChain(), ChainTrust.of(ring), requester)
-                    .exceptionally(
-                        failure -> {
-                          throw failed(failure);
-                        })
-                    .thenApply(
-                        refusal -> {
-                          if (refusal.isPresent()) {
-                            throw Problem.refused(refusal.get(), Optional.empty());
-                          }
-                          return Routes.ok(body);
-                        }));
+        .thenCompose(body ->
+            service
+                .importChain(key, body.toChain(), ChainTrust.of(ring), requester)
+                .exceptionally(failure -> {
+                  throw failed(failure);
+                })
+                .thenApply(refusal -> {
+                  if (refusal.isPresent()) {
+                    throw Problem.refused(refusal.get(), Optional.empty());
+                  }
+                  return Routes.ok(body);
+                }));
   }
 
   /** Describes each key that has a chain. */
   CompletionStage<List<Expiries.Authority>> authorities() {
     return lookUp(database -> ExpiryMetrics.read(database, ring))
-        .thenCompose(
-            dates -> {
-              List<CompletableFuture<Expiries.Authority>> all =
-                  dates.chainEnds().keySet().stream()
-                      .sorted()
-                      .map(key -> authority(key, dates).toCompletableFuture())
-                      .toList();
-              return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-                  .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
-            });
+        .thenCompose(dates -> {
+          List<CompletableFuture<Expiries.Authority>> all =
+              dates.chainEnds().keySet().stream()
+                  .sorted()
+                  .map(key -> authority(key, dates).toCompletableFuture())
+                  .toList();
+          return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+              .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
+        });
   }
 
   private CompletionStage<Expiries.Authority> authority(String key, ExpiryMetrics.CaDates dates) {
     return AcmeTerms.of(ring, key)
-        .map(
-            terms ->
-                service
-                    .askValidators(terms, Octets.EMPTY)
-                    .thenApply(reports -> ValidationRelay.devices(terms, reports)))
+        .map(terms ->
+            service
+                .askValidators(terms, Octets.EMPTY)
+                .thenApply(reports -> ValidationRelay.devices(terms, reports)))
         .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
-        .thenApply(
-            ready ->
-                new Expiries.Authority(
-                    key,
-                    dates.chainEnds().getOrDefault(key, 0L),
-                    dates.thisUpdates().getOrDefault(key, 0L),
-                    dates.nextUpdates().getOrDefault(key, 0L),
-                    LimitText.described(ring.policy().limits(key)),
-                    ring.key(key).orElseThrow().record().threshold(),
-                    ready));
+        .thenApply(ready ->
+            new Expiries.Authority(
+                key,
+                dates.chainEnds().getOrDefault(key, 0L),
+                dates.thisUpdates().getOrDefault(key, 0L),
+                dates.nextUpdates().getOrDefault(key, 0L),
+                LimitText.described(ring.policy().limits(key)),
+                ring.key(key).orElseThrow().record().threshold(),
+                ready));
   }
 
   private CompletionStage<Reply> answer(CaService.Work<Object> view) {
@@ -376,10 +358,9 @@ final class CaRoutes {
 
   /** Turns a failure of the storage into a {@link Problem}. */
   static <T> CompletionStage<T> orUnwritable(CompletionStage<T> work) {
-    return work.exceptionally(
-        failure -> {
-          throw failed(failure);
-        });
+    return work.exceptionally(failure -> {
+      throw failed(failure);
+    });
   }
 
   private static RuntimeException failed(Throwable failure) {

@@ -127,9 +127,8 @@ final class ClientIdentity {
     return request.peer().certificates().stream()
         .findFirst()
         .map(own -> Octets.of(der(own)))
-        .orElseThrow(
-            () ->
-                Problem.notARequester("show a requester's client certificate, or an access token")
-                    .unauthenticated(Problem.BEARER));
+        .orElseThrow(() ->
+            Problem.notARequester("show a requester's client certificate, or an access token")
+                .unauthenticated(Problem.BEARER));
   }
 }

@@ -30,11 +30,10 @@ record ContentAdmission(Asker asker, Ring ring) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     return tooOld(input.get())
-        .thenCompose(
-            refusal ->
-                refusal.isPresent()
-                    ? CompletableFuture.completedFuture(refusal)
-                    : CaService.get(asker.system()).refusal(input.get()));
+        .thenCompose(refusal ->
+            refusal.isPresent()
+                ? CompletableFuture.completedFuture(refusal)
+                : CaService.get(asker.system()).refusal(input.get()));
   }
 
   private CompletionStage<Optional<EvidenceException>> tooOld(SigningInput input) {

@@ -46,13 +46,12 @@ final class CountMetrics {
         GaugeSnapshot.builder()
             .name("countersign_requests_waiting")
             .help("Requests that wait for their turn.");
-    queues.forEach(
-        (queue, length) ->
-            waiting.dataPoint(
-                GaugeSnapshot.GaugeDataPointSnapshot.builder()
-                    .labels(Labels.of("queue", queue))
-                    .value(length)
-                    .build()));
+    queues.forEach((queue, length) ->
+        waiting.dataPoint(
+            GaugeSnapshot.GaugeDataPointSnapshot.builder()
+                .labels(Labels.of("queue", queue))
+                .value(length)
+                .build()));
     all.add(waiting.build());
     all.add(
         ages(
@@ -97,13 +96,12 @@ final class CountMetrics {
   private static MetricSnapshot ends(
       String name, String help, String whose, Map<String, Long> seconds) {
     GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);
-    seconds.forEach(
-        (one, end) ->
-            gauge.dataPoint(
-                GaugeSnapshot.GaugeDataPointSnapshot.builder()
-                    .labels(Labels.of(whose, one))
-                    .value(end)
-                    .build()));
+    seconds.forEach((one, end) ->
+        gauge.dataPoint(
+            GaugeSnapshot.GaugeDataPointSnapshot.builder()
+                .labels(Labels.of(whose, one))
+                .value(end)
+                .build()));
     return gauge.build();
   }
 
@@ -113,13 +111,12 @@ final class CountMetrics {
     GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);
     view.nodes().stream()
         .filter(node -> millis.applyAsLong(node) >= 0)
-        .forEach(
-            node ->
-                gauge.dataPoint(
-                    GaugeSnapshot.GaugeDataPointSnapshot.builder()
-                        .labels(Labels.of("node", node.node(), "role", node.role()))
-                        .value(millis.applyAsLong(node) / 1e3)
-                        .build()));
+        .forEach(node ->
+            gauge.dataPoint(
+                GaugeSnapshot.GaugeDataPointSnapshot.builder()
+                    .labels(Labels.of("node", node.node(), "role", node.role()))
+                    .value(millis.applyAsLong(node) / 1e3)
+                    .build()));
     return gauge.build();
   }
 
@@ -151,10 +148,9 @@ final class CountMetrics {
             .name("countersign_culprits")
             .help("Wrong partial signatures, by device and failed check.");
     view.culprits()
-        .forEach(
-            one ->
-                counter.dataPoint(
-                    point(Labels.of("device", one.device(), "check", one.check()), one.times())));
+        .forEach(one ->
+            counter.dataPoint(
+                point(Labels.of("device", one.device(), "check", one.check()), one.times())));
     return counter.build();
   }
 

@@ -41,15 +41,14 @@ record DelegationRoutes(HttpSetup setup, Asker asker, BodyReader bodies, AgentCa
   /** Returns the authority of a caller who acts for a principal, or fails with the reason. */
   CompletionStage<Authority> authority(String caller, String principal) {
     return book(CoordinatorCommand.GetDelegations::new)
-        .thenApply(
-            book -> {
-              try {
-                return Authority.required(
-                    caller, principal, book, setup.ring().snapshot(), setup.clock().instant());
-              } catch (EvidenceException e) {
-                throw Problem.refused(e, Optional.empty());
-              }
-            });
+        .thenApply(book -> {
+          try {
+            return Authority.required(
+                caller, principal, book, setup.ring().snapshot(), setup.clock().instant());
+          } catch (EvidenceException e) {
+            throw Problem.refused(e, Optional.empty());
+          }
+        });
   }
 
   private CompletionStage<Reply> listOf(String agent) {
@@ -75,13 +74,12 @@ record DelegationRoutes(HttpSetup setup, Asker asker, BodyReader bodies, AgentCa
   private CompletionStage<Reply> change(Request request, boolean revokes, String text) {
     String agent = calls.caller(request, Optional.of(text));
     return book(to -> new CoordinatorCommand.ChangeDelegation(agent, revokes, text, to))
-        .thenApply(
-            book ->
-                book.find(
-                        revokes
-                            ? Revocation.read(text).certificate()
-                            : DelegationCertificate.read(text).id())
-                    .orElseThrow())
+        .thenApply(book ->
+            book.find(
+                    revokes
+                        ? Revocation.read(text).certificate()
+                        : DelegationCertificate.read(text).id())
+                .orElseThrow())
         .thenApply(
             entry -> DelegationViews.of(entry, setup.ring().snapshot(), setup.clock().instant()))
         .thenApply(view -> answer(List.of(view)));
@@ -95,12 +93,11 @@ record DelegationRoutes(HttpSetup setup, Asker asker, BodyReader bodies, AgentCa
       Function<ActorRef<CoordinatorCommand.Reply>, CoordinatorCommand> message) {
     return asker
         .ask(message)
-        .thenApply(
-            reply -> {
-              if (reply instanceof CoordinatorCommand.NotTaken no) {
-                throw Problem.refused(no.why(), Optional.empty());
-              }
-              return ((CoordinatorCommand.Delegated) reply).book();
-            });
+        .thenApply(reply -> {
+          if (reply instanceof CoordinatorCommand.NotTaken no) {
+            throw Problem.refused(no.why(), Optional.empty());
+          }
+          return ((CoordinatorCommand.Delegated) reply).book();
+        });
   }
 }

@@ -33,15 +33,13 @@ final class ExpiryMetrics {
       database.chain(key).ifPresent(chain -> dates.chainEnds().put(key.name(), chain.notAfter()));
       database
           .crl(key)
-          .ifPresent(
-              crl -> {
-                TBSCertList fields = TbsCrl.ofSigned(crl.entry().der()).fields();
-                dates.thisUpdates().put(key.name(), seconds(fields.getThisUpdate()));
-                if (fields.getNextUpdate() != null
-                    && !AuthorityFacts.Terms.of(ring, key).isSshOnly()) {
-                  dates.nextUpdates().put(key.name(), seconds(fields.getNextUpdate()));
-                }
-              });
+          .ifPresent(crl -> {
+            TBSCertList fields = TbsCrl.ofSigned(crl.entry().der()).fields();
+            dates.thisUpdates().put(key.name(), seconds(fields.getThisUpdate()));
+            if (fields.getNextUpdate() != null && !AuthorityFacts.Terms.of(ring, key).isSshOnly()) {
+              dates.nextUpdates().put(key.name(), seconds(fields.getNextUpdate()));
+            }
+          });
     }
     return dates;
   }

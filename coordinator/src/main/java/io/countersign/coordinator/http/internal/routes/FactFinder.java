@@ -128,17 +128,16 @@ final class FactFinder {
         lastBuilds.read(unread, asker.ask(CoordinatorCommand.GetBuilds::new));
     CompletableFuture<List<RequestView>> requests = lastRequests.read(unread, requests());
     return CompletableFuture.allOf(builds, requests, orders, promised, own, receipts, openPgp)
-        .thenCompose(
-            done ->
-                with(
-                    requester,
-                    orders.join(),
-                    promised.join(),
-                    own.join(),
-                    Optional.of(signs()),
-                    builds.join(),
-                    oversight(requests.join(), requester),
-                    unread))
+        .thenCompose(done ->
+            with(
+                requester,
+                orders.join(),
+                promised.join(),
+                own.join(),
+                Optional.of(signs()),
+                builds.join(),
+                oversight(requests.join(), requester),
+                unread))
         .thenCombine(authorities, (facts, found) -> facts.with(found, issuers))
         .thenApply(facts -> facts.with(coordinators()))
         .thenApply(facts -> facts.withPauses(PauseBoard.get(asker.system()).views()))

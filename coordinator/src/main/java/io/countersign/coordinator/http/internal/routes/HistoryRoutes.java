@@ -88,11 +88,9 @@ record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Execu
     return asker
         .ask(CoordinatorCommand.ListAll::new)
         .thenCompose(list -> available(history.page(caller, list.requests(), call)))
-        .thenApply(
-            page ->
-                page.orElseThrow(
-                    () ->
-                        Problem.badRequest("after is not of this search: start again without it")))
+        .thenApply(page ->
+            page.orElseThrow(
+                () -> Problem.badRequest("after is not of this search: start again without it")))
         .thenApply(page -> format.equals("csv") ? csv(page, after.isEmpty()) : Routes.ok(page));
   }
 
@@ -248,15 +246,14 @@ record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Execu
   }
 
   static <T> CompletionStage<T> available(CompletionStage<T> answer) {
-    return answer.exceptionally(
-        failure -> {
-          Throwable cause =
-              failure instanceof CompletionException && failure.getCause() != null
-                  ? failure.getCause()
-                  : failure;
-          throw cause instanceof RequestHistory.Unavailable
-              ? Problem.busy(String.valueOf(cause.getMessage()), Replies.RETRY_AFTER)
-              : new CompletionException(cause);
-        });
+    return answer.exceptionally(failure -> {
+      Throwable cause =
+          failure instanceof CompletionException && failure.getCause() != null
+              ? failure.getCause()
+              : failure;
+      throw cause instanceof RequestHistory.Unavailable
+          ? Problem.busy(String.valueOf(cause.getMessage()), Replies.RETRY_AFTER)
+          : new CompletionException(cause);
+    });
   }
 }

@@ -121,13 +121,12 @@ final class InboxRoutes {
                   case "own" ->
                       pathPrefix("NAME", requester -> own.routes(request, card, requester));
                   case DeviceLogRoute.PATH ->
-                      pathEnd(
-                          () ->
-                              read(
-                                  request,
-                                  caller ->
-                                      new DeviceLogRoute(setup.ring(), asker)
-                                          .read(request, caller.card(), sightOf(caller))));
+                      pathEnd(() ->
+                          read(
+                              request,
+                              caller ->
+                                  new DeviceLogRoute(setup.ring(), asker)
+                                      .read(request, caller.card(), sightOf(caller))));
 
                   case "history" -> ofHistory(request);
                   case "pauses" -> new PauseRoutes(asker, bodies, calls).ofCard(request, card);
@@ -180,10 +179,8 @@ final class InboxRoutes {
     }
     return delegations
         .authority(card, agent)
-        .thenApply(
-            given ->
-                new Caller(
-                    card, agent, key -> given.principals(key, setup.ring()).contains(agent)));
+        .thenApply(given ->
+            new Caller(card, agent, key -> given.principals(key, setup.ring()).contains(agent)));
   }
 
   private CompletionStage<Reply> list(Request request, Caller caller) {
@@ -207,9 +204,8 @@ final class InboxRoutes {
 
   private CompletionStage<List<RequestView>> visible(Caller caller) {
     return asker
-        .ask(
-            (ActorRef<CoordinatorCommand.RequestList> replyTo) ->
-                new CoordinatorCommand.ListForAgent(caller.agent(), replyTo))
+        .ask((ActorRef<CoordinatorCommand.RequestList> replyTo) ->
+            new CoordinatorCommand.ListForAgent(caller.agent(), replyTo))
         .thenApply(list -> list.requests().stream().filter(view -> maySee(caller, view)).toList());
   }
 
@@ -244,11 +240,10 @@ final class InboxRoutes {
 
   private CompletionStage<Reply> revoked(String id, Caller caller) {
     return found(id, caller, Duration.ZERO)
-        .thenCompose(
-            found ->
-                authority.revoked(
-                    setup.ring().key(found.view().key()).orElseThrow(),
-                    found.content().orElse(Octets.EMPTY)));
+        .thenCompose(found ->
+            authority.revoked(
+                setup.ring().key(found.view().key()).orElseThrow(),
+                found.content().orElse(Octets.EMPTY)));
   }
 
   private CompletionStage<Reply> release(String id, Caller caller) {
@@ -262,24 +257,22 @@ final class InboxRoutes {
     Duration unused = Routes.waitOf(request, setup);
     return bodies
         .read(request, card, EvidenceBody.class)
-        .thenCompose(
-            body ->
-                caller(request, Optional.of(body.evidence()))
-                    .thenCompose(caller -> requireReaders(caller, body.evidence()))
-                    .thenCompose(caller -> decide(caller, id, type, body.evidence())));
+        .thenCompose(body ->
+            caller(request, Optional.of(body.evidence()))
+                .thenCompose(caller -> requireReaders(caller, body.evidence()))
+                .thenCompose(caller -> decide(caller, id, type, body.evidence())));
   }
 
   /** Refuses a comment that a node cannot read. Each device takes an approval and an answer. */
   private CompletionStage<Caller> requireReaders(Caller caller, String evidence) {
     return new RemarkAdmission(asker, setup.ring())
         .refusal(Stream.of(evidence.split(" ", 2 * Threshold.DEVICES_MAX + 1)))
-        .thenApply(
-            why -> {
-              if (why.isPresent()) {
-                throw Problem.refused(why.get(), Optional.empty());
-              }
-              return caller;
-            });
+        .thenApply(why -> {
+          if (why.isPresent()) {
+            throw Problem.refused(why.get(), Optional.empty());
+          }
+          return caller;
+        });
   }
 
   private CompletionStage<Reply> decide(Caller caller, String id, String type, String evidence) {
@@ -345,13 +338,12 @@ final class InboxRoutes {
             id,
             Duration.ZERO,
             to -> new CoordinatorCommand.ShowToAgent(id, caller.agent(), Duration.ZERO, to))
-        .thenApply(
-            found -> {
-              if (!maySee(caller, found.view())) {
-                throw Problem.refused(objection(caller, found.view()), Optional.of(id));
-              }
-              return id;
-            });
+        .thenApply(found -> {
+          if (!maySee(caller, found.view())) {
+            throw Problem.refused(objection(caller, found.view()), Optional.of(id));
+          }
+          return id;
+        });
   }
 
   private static EvidenceException expired(Caller caller) {
@@ -376,11 +368,10 @@ final class InboxRoutes {
       Function<ActorRef<CoordinatorCommand.Reply>, CoordinatorCommand> message) {
     return asker
         .ask(message, waitFor)
-        .thenCompose(
-            reply ->
-                reply instanceof CoordinatorCommand.NotTaken no
-                    ? CompletableFuture.failedFuture(Problem.refused(no.why(), Optional.of(known)))
-                    : CompletableFuture.completedFuture(RequestLookup.found(reply)));
+        .thenCompose(reply ->
+            reply instanceof CoordinatorCommand.NotTaken no
+                ? CompletableFuture.failedFuture(Problem.refused(no.why(), Optional.of(known)))
+                : CompletableFuture.completedFuture(RequestLookup.found(reply)));
   }
 
   private CompletionStage<Reply> shown(CoordinatorCommand.Found found, Caller caller) {
@@ -390,35 +381,31 @@ final class InboxRoutes {
       return CompletableFuture.completedFuture(Routes.ok(view));
     }
     return asker
-        .ask(
-            (ActorRef<CoordinatorCommand.Reply> to) ->
-                new CoordinatorCommand.ShowChains(
-                    found.request().id(), caller.agent(), caller.inPerson(), to))
-        .thenApply(
-            reply ->
-                reply instanceof CoordinatorCommand.Chains chains
-                    ? chains
-                    : new CoordinatorCommand.Chains(Map.of(), Map.of()))
-        .thenApply(
-            chains ->
-                Routes.ok(
-                    new ChainedView(
-                        view.view(),
-                        view.request(),
-                        view.content(),
-                        chains.byDevice(),
-                        chains.offers())));
+        .ask((ActorRef<CoordinatorCommand.Reply> to) ->
+            new CoordinatorCommand.ShowChains(
+                found.request().id(), caller.agent(), caller.inPerson(), to))
+        .thenApply(reply ->
+            reply instanceof CoordinatorCommand.Chains chains
+                ? chains
+                : new CoordinatorCommand.Chains(Map.of(), Map.of()))
+        .thenApply(chains ->
+            Routes.ok(
+                new ChainedView(
+                    view.view(),
+                    view.request(),
+                    view.content(),
+                    chains.byDevice(),
+                    chains.offers())));
   }
 
   private static Reply document(CoordinatorCommand.Found found) {
     Octets content =
         found
             .content()
-            .orElseThrow(
-                () ->
-                    Problem.notFound(
-                        "the coordinator does not have the document: it was too long to be"
-                            + " enclosed, or the request has ended"));
+            .orElseThrow(() ->
+                Problem.notFound(
+                    "the coordinator does not have the document: it was too long to be"
+                        + " enclosed, or the request has ended"));
     return Reply.ok(Reply.BYTES, content.toByteArray());
   }
 }

@@ -80,19 +80,17 @@ final class InboxWatch {
     void glance(long listed) {
       asker
           .ask(CoordinatorCommand.CountChanges::new)
-          .thenCompose(
-              changes -> {
-                if (changes == listed && !isOver()) {
-                  later(GLANCE, listed);
-                  return CompletableFuture.<Void>completedFuture(null);
-                }
-                return inbox.get().thenAccept(all -> compare(all, changes, listed < 0));
-              })
-          .exceptionally(
-              failure -> {
-                answer.completeExceptionally(failure);
-                return null;
-              });
+          .thenCompose(changes -> {
+            if (changes == listed && !isOver()) {
+              later(GLANCE, listed);
+              return CompletableFuture.<Void>completedFuture(null);
+            }
+            return inbox.get().thenAccept(all -> compare(all, changes, listed < 0));
+          })
+          .exceptionally(failure -> {
+            answer.completeExceptionally(failure);
+            return null;
+          });
     }
 
     private void compare(List<RequestView> requests, long changes, boolean first) {

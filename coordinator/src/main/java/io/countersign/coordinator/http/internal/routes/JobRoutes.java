@@ -85,11 +85,10 @@ record JobRoutes(
         path(
             "records/NUMBER",
             sequence ->
-                onGet(
-                    () -> {
-                      requireValidToken(job);
-                      return records.showToCard(sequence);
-                    })),
+                onGet(() -> {
+                  requireValidToken(job);
+                  return records.showToCard(sequence);
+                })),
         new OpenPgpRoutes(asker.system(), setup.ring()).read(),
         path("keys/NAME/crl", name -> onGet(() -> authority.crl(Routes.key(setup.ring(), name)))),
         path("formats", () -> onGet(() -> formats(job))),
@@ -118,33 +117,30 @@ record JobRoutes(
         request
             .query()
             .get("size")
-            .orElseThrow(
-                () ->
-                    Problem.badRequest("a job lists requests by their document's size: give size"));
+            .orElseThrow(() ->
+                Problem.badRequest("a job lists requests by their document's size: give size"));
     return asker
-        .ask(
-            (ActorRef<CoordinatorCommand.RequestList> to) ->
-                new CoordinatorCommand.ListRequests(job.requester(), to))
-        .thenCompose(
-            all -> {
-              CompletionStage<List<RequestView>> own = CompletableFuture.completedFuture(List.of());
-              for (RequestView view :
-                  all.requests().stream()
-                      .filter(one -> String.valueOf(one.size()).equals(size))
-                      .limit(MOST_LOOKED_UP)
-                      .toList()) {
-                own =
-                    own.thenCombine(
-                        requests
-                            .lookup()
-                            .found(Octets.ofHex(view.id()), job.requester(), Duration.ZERO),
-                        (before, found) ->
-                            job.owns(found.request())
-                                ? Stream.concat(before.stream(), Stream.of(view)).toList()
-                                : before);
-              }
-              return own;
-            })
+        .ask((ActorRef<CoordinatorCommand.RequestList> to) ->
+            new CoordinatorCommand.ListRequests(job.requester(), to))
+        .thenCompose(all -> {
+          CompletionStage<List<RequestView>> own = CompletableFuture.completedFuture(List.of());
+          for (RequestView view :
+              all.requests().stream()
+                  .filter(one -> String.valueOf(one.size()).equals(size))
+                  .limit(MOST_LOOKED_UP)
+                  .toList()) {
+            own =
+                own.thenCombine(
+                    requests
+                        .lookup()
+                        .found(Octets.ofHex(view.id()), job.requester(), Duration.ZERO),
+                    (before, found) ->
+                        job.owns(found.request())
+                            ? Stream.concat(before.stream(), Stream.of(view)).toList()
+                            : before);
+          }
+          return own;
+        })
         .thenApply(own -> Routes.ok(new RequestRoutes.RequestsBody(own)));
   }
 
@@ -163,12 +159,10 @@ record JobRoutes(
     OwnBatches once = id -> batches.computeIfAbsent(id, first -> own(first, job));
     return bodies
         .read(request, RangeBody.class)
-        .thenCompose(
-            range ->
-                range.submit(
-                    entry -> submit(entry, job, wait, once).thenApply(Submissions.Submitted::view),
-                    problem ->
-                        problem.refusal(job.requester()).ifPresent(asker.coordinator()::tell)))
+        .thenCompose(range ->
+            range.submit(
+                entry -> submit(entry, job, wait, once).thenApply(Submissions.Submitted::view),
+                problem -> problem.refusal(job.requester()).ifPresent(asker.coordinator()::tell)))
         .thenApply(Routes::ok);
   }
 
@@ -207,11 +201,10 @@ record JobRoutes(
     return requests
         .lookup()
         .found(id, job.requester(), Duration.ZERO)
-        .thenApply(
-            found ->
-                Optional.of(found.request())
-                    .filter(job::owns)
-                    .orElseThrow(() -> Problem.notFound("no request " + id + " of yours")));
+        .thenApply(found ->
+            Optional.of(found.request())
+                .filter(job::owns)
+                .orElseThrow(() -> Problem.notFound("no request " + id + " of yours")));
   }
 
   private void requireValidToken(JobCall.Caller job) {

@@ -24,10 +24,9 @@ final class LastKnown<T> {
    */
   CompletableFuture<T> read(Set<String> unread, CompletionStage<T> query) {
     return FactFinder.orElse(query.thenApply(Optional::of), Optional.<T>empty())
-        .thenApply(
-            found -> {
-              found.ifPresentOrElse(value -> last = value, () -> unread.add(what));
-              return found.orElse(last);
-            });
+        .thenApply(found -> {
+          found.ifPresentOrElse(value -> last = value, () -> unread.add(what));
+          return found.orElse(last);
+        });
   }
 }

@@ -39,21 +39,17 @@ final class LastUses {
   void read(BiConsumer<String, Duration> found) {
     for (RingRecord.AgentEntry entry : ring.record().agents()) {
       ring.agent(entry.name())
-          .ifPresent(
-              card ->
-                  service.reading(
-                      storage -> {
-                        storage
-                            .read(FOLDER, card.serial())
-                            .filter(value -> value.length == Long.BYTES)
-                            .map(
-                                value ->
-                                    Duration.ofMillis(
-                                        clock.millis() - ByteBuffer.wrap(value).getLong()))
-                            .filter(age -> !age.isNegative())
-                            .ifPresent(age -> found.accept(entry.name(), age));
-                        return true;
-                      }));
+          .ifPresent(card ->
+              service.reading(storage -> {
+                storage
+                    .read(FOLDER, card.serial())
+                    .filter(value -> value.length == Long.BYTES)
+                    .map(value ->
+                        Duration.ofMillis(clock.millis() - ByteBuffer.wrap(value).getLong()))
+                    .filter(age -> !age.isNegative())
+                    .ifPresent(age -> found.accept(entry.name(), age));
+                return true;
+              }));
     }
   }
 
@@ -68,14 +64,11 @@ final class LastUses {
             .compareTo(PRECISION)
         >= 0) {
       written.put(serial, now);
-      service.writing(
-          storage -> {
-            storage.write(
-                FOLDER,
-                serial,
-                ByteBuffer.allocate(Long.BYTES).putLong(now.toEpochMilli()).array());
-            return true;
-          });
+      service.writing(storage -> {
+        storage.write(
+            FOLDER, serial, ByteBuffer.allocate(Long.BYTES).putLong(now.toEpochMilli()).array());
+        return true;
+      });
     }
   }
 }

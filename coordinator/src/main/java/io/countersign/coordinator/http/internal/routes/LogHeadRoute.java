@@ -16,13 +16,10 @@ import java.util.concurrent.CompletionStage;
 /** The route {@code /v1/log-head}, by which the ring witnesses a service's audit log. */
 record LogHeadRoute(Ring ring, Asker asker, BodyReader bodies, Callers callers) {
   Route of(Request request, String caller) {
-    return onPost(
-        () -> {
-          callers.reported(caller, request.query().get("state").orElse(""));
-          return bodies
-              .read(request, HeadStatement.class)
-              .thenCompose(head -> report(caller, head));
-        });
+    return onPost(() -> {
+      callers.reported(caller, request.query().get("state").orElse(""));
+      return bodies.read(request, HeadStatement.class).thenCompose(head -> report(caller, head));
+    });
   }
 
   private CompletionStage<Reply> report(String caller, HeadStatement head) {
@@ -35,9 +32,8 @@ record LogHeadRoute(Ring ring, Asker asker, BodyReader bodies, Callers callers) 
           "only a service reports a log head, signed with its own identity key");
     }
     return asker
-        .ask(
-            (ActorRef<List<HeadStatement>> to) ->
-                new CoordinatorCommand.ReportHead(caller, head, to))
+        .ask((ActorRef<List<HeadStatement>> to) ->
+            new CoordinatorCommand.ReportHead(caller, head, to))
         .thenApply(heads -> Routes.ok(Map.of("heads", heads)));
   }
 }

@@ -44,9 +44,8 @@ final class MandateCalls {
   /** Submits a batch or grant. The reply is {@code NotTaken} while a node cannot read it. */
   CompletionStage<CoordinatorCommand.Reply> submit(
       SignedRequest signed, SubmitBody body, List<SignedApproval> approvals) {
-    return ifReadable(
-        replyTo ->
-            new CoordinatorCommand.Submit(signed, body.content().orElse(null), approvals, replyTo));
+    return ifReadable(replyTo ->
+        new CoordinatorCommand.Submit(signed, body.content().orElse(null), approvals, replyTo));
   }
 
   /**
@@ -55,31 +54,27 @@ final class MandateCalls {
    */
   CompletionStage<CoordinatorCommand.Reply> submitUse(SignedRequest signed, SubmitBody body) {
     return inJournal(signed.id(), signed.request().requester())
-        .thenCompose(
-            known ->
-                known instanceof CoordinatorCommand.Found
-                    ? CompletableFuture.completedFuture(known)
-                    : ifReadable(
-                        replyTo ->
-                            new CoordinatorCommand.SubmitUse(
-                                signed,
-                                body.content().orElse(null),
-                                body.mandate().orElseThrow(),
-                                body.slot(),
-                                replyTo)));
+        .thenCompose(known ->
+            known instanceof CoordinatorCommand.Found
+                ? CompletableFuture.completedFuture(known)
+                : ifReadable(replyTo ->
+                    new CoordinatorCommand.SubmitUse(
+                        signed,
+                        body.content().orElse(null),
+                        body.mandate().orElseThrow(),
+                        body.slot(),
+                        replyTo)));
   }
 
   private CompletionStage<CoordinatorCommand.Reply> ifReadable(
       Function<ActorRef<CoordinatorCommand.Reply>, CoordinatorCommand> command) {
     return asker
         .ask(CoordinatorCommand.GetFormatVersions::new)
-        .thenCompose(
-            versions ->
-                unreadable(versions, ring)
-                    .<CompletionStage<CoordinatorCommand.Reply>>map(
-                        why ->
-                            CompletableFuture.completedFuture(new CoordinatorCommand.NotTaken(why)))
-                    .orElseGet(() -> asker.ask(command)));
+        .thenCompose(versions ->
+            unreadable(versions, ring)
+                .<CompletionStage<CoordinatorCommand.Reply>>map(
+                    why -> CompletableFuture.completedFuture(new CoordinatorCommand.NotTaken(why)))
+                .orElseGet(() -> asker.ask(command)));
   }
 
   /** Returns the refusal if a node has announced a build that knows no batches and grants. */
@@ -107,10 +102,9 @@ final class MandateCalls {
     } catch (EvidenceException e) {
       throw Problem.refused(e, Optional.of(mandate.id()));
     }
-    return asker.ask(
-        (ActorRef<CoordinatorCommand.Reply> replyTo) ->
-            new CoordinatorCommand.EndMandate(
-                mandate.id(), mandate.request().requester(), body.statement(), replyTo));
+    return asker.ask((ActorRef<CoordinatorCommand.Reply> replyTo) ->
+        new CoordinatorCommand.EndMandate(
+            mandate.id(), mandate.request().requester(), body.statement(), replyTo));
   }
 
   CompletionStage<Reply> grants(Request request, String requester) {
@@ -121,9 +115,8 @@ final class MandateCalls {
 
   CompletionStage<List<GrantView>> grants(String requester, String document) {
     return asker
-        .ask(
-            (ActorRef<CoordinatorCommand.Reply> replyTo) ->
-                new CoordinatorCommand.ListGrants(requester, document, replyTo))
+        .ask((ActorRef<CoordinatorCommand.Reply> replyTo) ->
+            new CoordinatorCommand.ListGrants(requester, document, replyTo))
         .thenApply(reply -> ((CoordinatorCommand.Grants) reply).grants());
   }
 
@@ -136,16 +129,13 @@ final class MandateCalls {
     Use use = lacking.get();
     Octets id = Admission.idOf(use.parent()).orElseThrow();
     return show(id, SignedRequest.again(use.parent()).requester())
-        .thenApply(
-            reply -> {
-              if (reply instanceof CoordinatorCommand.Found batch && batch.content().isPresent()) {
-                return file.under(new Use(use.parent(), batch.content().get(), use.slot()));
-              }
-              throw Problem.notFound(
-                  "the evidence needs the batch "
-                      + id.hex()
-                      + ", which is no longer in the journal");
-            });
+        .thenApply(reply -> {
+          if (reply instanceof CoordinatorCommand.Found batch && batch.content().isPresent()) {
+            return file.under(new Use(use.parent(), batch.content().get(), use.slot()));
+          }
+          throw Problem.notFound(
+              "the evidence needs the batch " + id.hex() + ", which is no longer in the journal");
+        });
   }
 
   private CompletionStage<CoordinatorCommand.Reply> show(Octets id, String requester) {
@@ -153,8 +143,7 @@ final class MandateCalls {
   }
 
   CompletionStage<CoordinatorCommand.Reply> inJournal(Octets id, String requester) {
-    return asker.ask(
-        (ActorRef<CoordinatorCommand.Reply> replyTo) ->
-            new CoordinatorCommand.Show(id, requester, Duration.ZERO, replyTo));
+    return asker.ask((ActorRef<CoordinatorCommand.Reply> replyTo) ->
+        new CoordinatorCommand.Show(id, requester, Duration.ZERO, replyTo));
   }
 }

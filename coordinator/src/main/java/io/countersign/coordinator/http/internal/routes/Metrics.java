@@ -259,10 +259,8 @@ final class Metrics {
   /** Returns one entry per approver, although a person may serve several devices. */
   private static Collection<StatusView.AgentView> eachOnce(List<StatusView.AgentView> agents) {
     Map<String, StatusView.AgentView> byName = new LinkedHashMap<>();
-    agents.forEach(
-        agent ->
-            byName.merge(
-                agent.name(), agent, (one, other) -> one.state().equals("up") ? one : other));
+    agents.forEach(agent ->
+        byName.merge(agent.name(), agent, (one, other) -> one.state().equals("up") ? one : other));
     return byName.values();
   }
 
@@ -284,13 +282,12 @@ final class Metrics {
             device(device).add("event", alarm.event()).add("severity", alarm.severity());
         counts.merge(labels, alarm.count(), Math::max);
       }
-      counts.forEach(
-          (labels, count) ->
-              counter.dataPoint(
-                  CounterSnapshot.CounterDataPointSnapshot.builder()
-                      .labels(labels)
-                      .value((double) count)
-                      .build()));
+      counts.forEach((labels, count) ->
+          counter.dataPoint(
+              CounterSnapshot.CounterDataPointSnapshot.builder()
+                  .labels(labels)
+                  .value((double) count)
+                  .build()));
     }
     return counter.build();
   }
@@ -302,13 +299,12 @@ final class Metrics {
       Function<T, Labels> labels,
       ToDoubleFunction<T> value) {
     GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);
-    of.forEach(
-        each ->
-            gauge.dataPoint(
-                GaugeSnapshot.GaugeDataPointSnapshot.builder()
-                    .labels(labels.apply(each))
-                    .value(value.applyAsDouble(each))
-                    .build()));
+    of.forEach(each ->
+        gauge.dataPoint(
+            GaugeSnapshot.GaugeDataPointSnapshot.builder()
+                .labels(labels.apply(each))
+                .value(value.applyAsDouble(each))
+                .build()));
     return gauge.build();
   }
 }

@@ -33,37 +33,32 @@ record OpenPgpRoutes(ActorSystem<?> system, Ring ring) {
     return path(
         "keys/NAME/" + PATH,
         name ->
-            onGet(
-                () -> {
-                  check.run();
-                  return show(Routes.key(ring, name));
-                }));
+            onGet(() -> {
+              check.run();
+              return show(Routes.key(ring, name));
+            }));
   }
 
   private CompletionStage<Reply> show(Ring.KeySet key) {
     return CaRoutes.orUnwritable(CaService.get(system).reading(storage -> in(storage).get(key)))
-        .thenApply(
-            entry ->
-                answer(
-                    entry.orElseThrow(
-                        () ->
-                            Problem.notYet("key " + key.name() + " has no OpenPGP certificate"))));
+        .thenApply(entry ->
+            answer(
+                entry.orElseThrow(
+                    () -> Problem.notYet("key " + key.name() + " has no OpenPGP certificate"))));
   }
 
   CompletionStage<Reply> store(Ring.KeySet key, String requester, Upload body) {
     OpenPgpStore.Reader reader = OpenPgpReading.get(system).reader();
     return CaRoutes.orUnwritable(
         CaService.get(system)
-            .writing(
-                storage -> {
-                  try {
-                    return answer(
-                        in(storage)
-                            .put(reader, key, body.certificate(), requester, body.replace()));
-                  } catch (EvidenceException e) {
-                    throw Problem.refused(e, Optional.empty());
-                  }
-                }));
+            .writing(storage -> {
+              try {
+                return answer(
+                    in(storage).put(reader, key, body.certificate(), requester, body.replace()));
+              } catch (EvidenceException e) {
+                throw Problem.refused(e, Optional.empty());
+              }
+            }));
   }
 
   CompletionStage<OpenPgpKeys> keys() {

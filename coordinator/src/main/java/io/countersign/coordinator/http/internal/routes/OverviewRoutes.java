@@ -106,26 +106,23 @@ record OverviewRoutes(
   private CompletionStage<Reply> timeline(String id) {
     Octets known = Octets.ofHex(Routes.requireId(id));
     return asker
-        .ask(
-            (ActorRef<CoordinatorCommand.Reply> to) ->
-                new CoordinatorCommand.ShowTimeline(known, to))
-        .thenApply(
-            reply -> {
-              if (reply instanceof CoordinatorCommand.NotFound) {
-                throw Problem.notFound("no request " + id + ": it may have been archived");
-              }
-              return Routes.ok(reply);
-            });
+        .ask((ActorRef<CoordinatorCommand.Reply> to) ->
+            new CoordinatorCommand.ShowTimeline(known, to))
+        .thenApply(reply -> {
+          if (reply instanceof CoordinatorCommand.NotFound) {
+            throw Problem.notFound("no request " + id + ": it may have been archived");
+          }
+          return Routes.ok(reply);
+        });
   }
 
   private CompletionStage<Reply> activity(Request request) {
     String text = request.query().get("step").orElse("60");
     Activity.Step step =
         Activity.Step.of(text)
-            .orElseThrow(
-                () ->
-                    Problem.badRequest(
-                        "step must be 60 or 3600 seconds, got '" + Name.printable(text) + "'"));
+            .orElseThrow(() ->
+                Problem.badRequest(
+                    "step must be 60 or 3600 seconds, got '" + Name.printable(text) + "'"));
     return asker
         .ask((ActorRef<Activity.Series> to) -> new CoordinatorCommand.GetActivity(step, to))
         .thenApply(Routes::ok);

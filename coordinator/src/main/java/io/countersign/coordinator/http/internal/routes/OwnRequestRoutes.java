@@ -42,11 +42,8 @@ record OwnRequestRoutes(
             "ID",
             id ->
                 concat(
-                    pathEnd(
-                        () ->
-                            read(
-                                call,
-                                () -> found(id, requester).thenApply(OwnRequestRoutes::shown))),
+                    pathEnd(() ->
+                        read(call, () -> found(id, requester).thenApply(OwnRequestRoutes::shown))),
                     path(
                         "cancel",
                         () ->
@@ -58,23 +55,20 @@ record OwnRequestRoutes(
   private record Call(Request request, Optional<String> card, String requester) {}
 
   private Route read(Call call, Supplier<CompletionStage<Reply>> answer) {
-    return onGet(
-        () -> {
-          requireLinked(call, Optional.empty());
-          return answer.get();
-        });
+    return onGet(() -> {
+      requireLinked(call, Optional.empty());
+      return answer.get();
+    });
   }
 
   private Route write(Call call, Function<String, CompletionStage<Reply>> answer) {
-    return onPost(
-        () ->
-            bodies
-                .read(call.request(), call.card(), InboxRoutes.EvidenceBody.class)
-                .thenCompose(
-                    body -> {
-                      requireLinked(call, Optional.of(body.evidence()));
-                      return answer.apply(body.evidence());
-                    }));
+    return onPost(() ->
+        bodies
+            .read(call.request(), call.card(), InboxRoutes.EvidenceBody.class)
+            .thenCompose(body -> {
+              requireLinked(call, Optional.of(body.evidence()));
+              return answer.apply(body.evidence());
+            }));
   }
 
   private void requireLinked(Call call, Optional<String> evidence) {
@@ -113,14 +107,13 @@ record OwnRequestRoutes(
     return requests
         .lookup()
         .found(Octets.ofHex(Routes.requireId(id)), requester, Duration.ZERO)
-        .thenApply(
-            found -> {
-              if (!CardRequests.isSignedByCard(found.request().jws())) {
-                throw Problem.notFound(
-                    "this request was not made in the console: finish it where it was made");
-              }
-              return found;
-            });
+        .thenApply(found -> {
+          if (!CardRequests.isSignedByCard(found.request().jws())) {
+            throw Problem.notFound(
+                "this request was not made in the console: finish it where it was made");
+          }
+          return found;
+        });
   }
 
   private static Reply shown(CoordinatorCommand.Found found) {

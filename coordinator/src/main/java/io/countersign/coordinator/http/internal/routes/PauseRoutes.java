@@ -30,12 +30,9 @@ record PauseRoutes(Asker asker, BodyReader bodies, AgentCalls calls) {
 
   Route ofCard(Request request, Optional<String> card) {
     return concat(
-        pathEnd(
-            () ->
-                onGet(
-                    () ->
-                        CompletableFuture.completedFuture(
-                            list(calls.caller(request, Optional.empty()))))),
+        pathEnd(() ->
+            onGet(() ->
+                CompletableFuture.completedFuture(list(calls.caller(request, Optional.empty()))))),
         pathEnd(() -> change(request, card, board()::pause)),
         path("requests", () -> onGet(() -> CompletableFuture.completedFuture(held(request)))),
         path("resume", () -> change(request, card, board()::resume)));
@@ -53,15 +50,13 @@ record PauseRoutes(Asker asker, BodyReader bodies, AgentCalls calls) {
       Request request,
       Optional<String> card,
       BiFunction<String, String, CompletableFuture<Boolean>> store) {
-    return onPost(
-        () ->
-            bodies
-                .read(request, card, InboxRoutes.EvidenceBody.class)
-                .thenCompose(
-                    body -> {
-                      String caller = calls.caller(request, Optional.of(body.evidence()));
-                      return answer(caller, store.apply(caller, body.evidence()));
-                    }));
+    return onPost(() ->
+        bodies
+            .read(request, card, InboxRoutes.EvidenceBody.class)
+            .thenCompose(body -> {
+              String caller = calls.caller(request, Optional.of(body.evidence()));
+              return answer(caller, store.apply(caller, body.evidence()));
+            }));
   }
 
   private CompletionStage<Reply> answer(String caller, CompletableFuture<Boolean> change) {

@@ -28,14 +28,13 @@ record Preconditions(RecordRoutes records, MandateCalls mandates) {
     }
     return records
         .hasAfter(body.ifRecord().getAsInt())
-        .thenCompose(
-            newer -> {
-              if (newer) {
-                throw Problem.outdated(
-                    "outdated-record", "the ring has a newer record: fetch it, and submit again");
-              }
-              return next.get();
-            });
+        .thenCompose(newer -> {
+          if (newer) {
+            throw Problem.outdated(
+                "outdated-record", "the ring has a newer record: fetch it, and submit again");
+          }
+          return next.get();
+        });
   }
 
   /**
@@ -51,17 +50,15 @@ record Preconditions(RecordRoutes records, MandateCalls mandates) {
         body.mandate().orElseThrow(() -> Problem.badRequest("ifGrants needs a mandate")).hex();
     return mandates
         .grants(use.request().requester(), Slots.document(use.request()))
-        .thenCompose(
-            grants ->
-                tag(grants).equals(body.ifGrants().get())
-                        && grants.stream()
-                            .noneMatch(
-                                grant ->
-                                    grant.holdsDocument()
-                                        && grant.key().equals(use.request().key())
-                                        && !grant.id().equals(chosen))
-                    ? next.get()
-                    : ifAccepted(use, next));
+        .thenCompose(grants ->
+            tag(grants).equals(body.ifGrants().get())
+                    && grants.stream()
+                        .noneMatch(grant ->
+                            grant.holdsDocument()
+                                && grant.key().equals(use.request().key())
+                                && !grant.id().equals(chosen))
+                ? next.get()
+                : ifAccepted(use, next));
   }
 
   /**
@@ -71,16 +68,14 @@ record Preconditions(RecordRoutes records, MandateCalls mandates) {
   private <T> CompletionStage<T> ifAccepted(SignedRequest use, Supplier<CompletionStage<T>> next) {
     return mandates
         .inJournal(use.id(), use.request().requester())
-        .thenCompose(
-            reply -> {
-              if (reply instanceof CoordinatorCommand.Found found
-                  && (!found.view().over() || found.view().state().equals(RequestView.SIGNED))) {
-                return next.get();
-              }
-              throw Problem.outdated(
-                  "outdated-grants",
-                  "another grant may fit now: list the grants, and submit again");
-            });
+        .thenCompose(reply -> {
+          if (reply instanceof CoordinatorCommand.Found found
+              && (!found.view().over() || found.view().state().equals(RequestView.SIGNED))) {
+            return next.get();
+          }
+          throw Problem.outdated(
+              "outdated-grants", "another grant may fit now: list the grants, and submit again");
+        });
   }
 
   /** Returns a text that changes when a grant is added, changes its state, is used up or ends. */

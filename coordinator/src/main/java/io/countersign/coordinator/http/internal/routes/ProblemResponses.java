@@ -27,12 +27,11 @@ record ProblemResponses(ActorRef<CoordinatorCommand> coordinator, BodyReader bod
   CompletionStage<Reply> around(Supplier<String> caller, Supplier<CompletionStage<Reply>> call) {
     return CompletableFuture.completedFuture(call)
         .thenCompose(Supplier::get)
-        .exceptionally(
-            failure -> {
-              Problem problem = problemOf(failure);
-              problem.refusal(caller.get()).ifPresent(coordinator::tell);
-              return problem.response();
-            });
+        .exceptionally(failure -> {
+          Problem problem = problemOf(failure);
+          problem.refusal(caller.get()).ifPresent(coordinator::tell);
+          return problem.response();
+        });
   }
 
   private Problem problemOf(Throwable failure) {

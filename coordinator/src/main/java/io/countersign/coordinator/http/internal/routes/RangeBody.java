@@ -40,12 +40,11 @@ record RangeBody(@JsonDeserialize(as = Bounded.class) List<SubmitBody> entries) 
       Function<SubmitBody, CompletionStage<RequestView>> submit, Consumer<Problem> report) {
     List<CompletableFuture<Object>> results =
         entries.stream()
-            .map(
-                entry ->
-                    CompletableFuture.completedFuture(entry)
-                        .thenCompose(submit)
-                        .<Object>thenApply(view -> view)
-                        .exceptionallyCompose(failure -> described(failure, report)))
+            .map(entry ->
+                CompletableFuture.completedFuture(entry)
+                    .thenCompose(submit)
+                    .<Object>thenApply(view -> view)
+                    .exceptionallyCompose(failure -> described(failure, report)))
             .toList();
     return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
         .thenApply(done -> new Results(results.stream().map(CompletableFuture::join).toList()));

@@ -41,25 +41,23 @@ record ReceiptRoutes(CaService service, Ring ring) {
 
   Route routes(Request request) {
     return concat(
-        onGet(
-            () ->
-                CaRoutes.orUnwritable(texts())
-                    .thenApply(CopyReceipts.Listing::new)
-                    .thenApply(Routes::ok)),
+        onGet(() ->
+            CaRoutes.orUnwritable(texts())
+                .thenApply(CopyReceipts.Listing::new)
+                .thenApply(Routes::ok)),
         onPost(() -> take(request)));
   }
 
   /** Returns the receipts of the listed copies, unverified. */
   CompletionStage<List<String>> texts() {
     List<Custody.Copy> copies = ring.policy().custody().copies();
-    return service.reading(
-        storage -> {
-          List<String> texts = new ArrayList<>();
-          for (Custody.Copy copy : copies) {
-            texts.addAll(stored(storage, copy.id()));
-          }
-          return texts;
-        });
+    return service.reading(storage -> {
+      List<String> texts = new ArrayList<>();
+      for (Custody.Copy copy : copies) {
+        texts.addAll(stored(storage, copy.id()));
+      }
+      return texts;
+    });
   }
 
   CompletionStage<Reply> take(Request request) {
@@ -79,23 +77,21 @@ record ReceiptRoutes(CaService service, Ring ring) {
     return CaRoutes.orUnwritable(
             service
                 .reading(storage -> merged(storage, now, copy, text))
-                .thenCompose(
-                    news ->
-                        news.isEmpty()
-                            ? CompletableFuture.completedFuture(false)
-                            : store(now, copy, text)))
+                .thenCompose(news ->
+                    news.isEmpty()
+                        ? CompletableFuture.completedFuture(false)
+                        : store(now, copy, text)))
         .thenApply(stored -> Routes.ok(Map.of("stored", stored)));
   }
 
   private CompletionStage<Boolean> store(Ring now, String copy, String text) {
-    return service.writing(
-        storage -> {
-          Optional<String> lines = merged(storage, now, copy, text);
-          if (lines.isPresent()) {
-            storage.write(FOLDER, name(copy), lines.get().getBytes(StandardCharsets.US_ASCII));
-          }
-          return lines.isPresent();
-        });
+    return service.writing(storage -> {
+      Optional<String> lines = merged(storage, now, copy, text);
+      if (lines.isPresent()) {
+        storage.write(FOLDER, name(copy), lines.get().getBytes(StandardCharsets.US_ASCII));
+      }
+      return lines.isPresent();
+    });
   }
 
   /** Returns what to store; empty if the receipt is not new, or its copy is unknown. */

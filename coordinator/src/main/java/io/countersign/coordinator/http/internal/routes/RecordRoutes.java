@@ -83,11 +83,9 @@ final class RecordRoutes {
   private CompletionStage<Reply> take(Request request) {
     return bodies
         .read(request, RecordBody.class)
-        .thenCompose(
-            body ->
-                asker.ask(
-                    (ActorRef<RecordReply> replyTo) ->
-                        new CoordinatorCommand.TakeRecord(body.record(), replyTo)))
+        .thenCompose(body ->
+            asker.ask((ActorRef<RecordReply> replyTo) ->
+                new CoordinatorCommand.TakeRecord(body.record(), replyTo)))
         .thenApply(RecordRoutes::taken);
   }
 
@@ -115,17 +113,16 @@ final class RecordRoutes {
    */
   private CompletionStage<Reply> showTo(Request request, String requester, String sequence) {
     return show(sequence)
-        .thenApply(
-            answer -> {
-              if (request.header(AgentCalls.PASS).isPresent()) {
-                ClientIdentity.requireProposer(requester, setup.ring());
-              } else if (TokenRoutes.bearerToken(request).isPresent()) {
-                ClientIdentity.requireRequester(requester, setup.ring());
-              } else {
-                String unused = ClientIdentity.requester(request, setup.ring());
-              }
-              return answer;
-            });
+        .thenApply(answer -> {
+          if (request.header(AgentCalls.PASS).isPresent()) {
+            ClientIdentity.requireProposer(requester, setup.ring());
+          } else if (TokenRoutes.bearerToken(request).isPresent()) {
+            ClientIdentity.requireRequester(requester, setup.ring());
+          } else {
+            String unused = ClientIdentity.requester(request, setup.ring());
+          }
+          return answer;
+        });
   }
 
   /** Returns a configuration record. Number 0 is not served: clients have it and pin its hash. */
@@ -143,12 +140,11 @@ final class RecordRoutes {
 
   private CompletionStage<Reply> show(long sequence) {
     return applied(sequence, MOST_POLLS)
-        .thenApply(
-            text ->
-                Routes.ok(
-                    new RecordBody(
-                        text.orElseThrow(
-                            () -> Problem.notYet("there is no record " + sequence + " yet")))));
+        .thenApply(text ->
+            Routes.ok(
+                new RecordBody(
+                    text.orElseThrow(
+                        () -> Problem.notYet("there is no record " + sequence + " yet")))));
   }
 
   /** Tells whether a client that asks for the next record would get one. */
@@ -166,16 +162,15 @@ final class RecordRoutes {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     return CompletableFuture.supplyAsync(() -> stored(sequence), disk)
-        .thenCompose(
-            text -> {
-              if (text.isEmpty() || sequence <= current || polls == 0) {
-                return CompletableFuture.completedFuture(text.filter(one -> sequence <= current));
-              }
-              Executor later =
-                  CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS, disk);
-              return CompletableFuture.runAsync(() -> {}, later)
-                  .thenCompose(unused -> applied(sequence, polls - 1));
-            });
+        .thenCompose(text -> {
+          if (text.isEmpty() || sequence <= current || polls == 0) {
+            return CompletableFuture.completedFuture(text.filter(one -> sequence <= current));
+          }
+          Executor later =
+              CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS, disk);
+          return CompletableFuture.runAsync(() -> {}, later)
+              .thenCompose(unused -> applied(sequence, polls - 1));
+        });
   }
 
   private Optional<String> stored(long sequence) {

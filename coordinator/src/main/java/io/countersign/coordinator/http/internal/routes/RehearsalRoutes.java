@@ -39,11 +39,10 @@ record RehearsalRoutes(Asker asker, BodyReader bodies, AgentCalls calls) {
   Route ofCard(Request request, Optional<String> card) {
     return concat(
         onGet(() -> waiting(calls.caller(request, Optional.empty()), Optional.empty())),
-        onPost(
-            () ->
-                bodies
-                    .read(request, card, InboxRoutes.EvidenceBody.class)
-                    .thenCompose(body -> answered(request, body.evidence()))));
+        onPost(() ->
+            bodies
+                .read(request, card, InboxRoutes.EvidenceBody.class)
+                .thenCompose(body -> answered(request, body.evidence()))));
   }
 
   private CompletionStage<Reply> answered(Request request, String text) {

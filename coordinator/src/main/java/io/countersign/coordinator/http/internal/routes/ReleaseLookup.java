@@ -50,9 +50,8 @@ record ReleaseLookup(Asker asker) {
         inbox.stream().flatMap(view -> release(view).stream()).collect(Collectors.toSet());
     List<RequestView> named =
         all.stream()
-            .filter(
-                view ->
-                    view.id().startsWith(id) && release(view).filter(visible::contains).isPresent())
+            .filter(view ->
+                view.id().startsWith(id) && release(view).filter(visible::contains).isPresent())
             .toList();
     if (named.size() != 1) {
       throw Problem.notFound("no release of yours has this request");
@@ -81,16 +80,14 @@ record ReleaseLookup(Asker asker) {
 
   private CompletionStage<Stream<String>> text(RequestView view) {
     return asker
-        .ask(
-            (ActorRef<CoordinatorCommand.Reply> to) ->
-                new CoordinatorCommand.Show(
-                    Octets.ofHex(view.id()), view.requester(), Duration.ZERO, to))
-        .thenApply(
-            reply ->
-                reply instanceof CoordinatorCommand.Found found
-                        && ReleasePart.of(found.request().request()).isPresent()
-                    ? Stream.of(found.request().jws().text())
-                    : Stream.empty());
+        .ask((ActorRef<CoordinatorCommand.Reply> to) ->
+            new CoordinatorCommand.Show(
+                Octets.ofHex(view.id()), view.requester(), Duration.ZERO, to))
+        .thenApply(reply ->
+            reply instanceof CoordinatorCommand.Found found
+                    && ReleasePart.of(found.request().request()).isPresent()
+                ? Stream.of(found.request().jws().text())
+                : Stream.empty());
   }
 
   /** Returns the requester and the id of the release that a request's name claims. */

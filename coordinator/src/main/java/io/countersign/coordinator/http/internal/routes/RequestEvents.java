@@ -75,11 +75,10 @@ final class RequestEvents implements BodySource {
     }
     return CompletableFuture.supplyAsync(poll, sent.isEmpty() ? Runnable::run : AFTER_A_SECOND)
         .thenCompose(found -> found)
-        .thenCompose(
-            found ->
-                sent.equals(Optional.of(found.view()))
-                    ? nextText(pollsLeft - 1)
-                    : CompletableFuture.completedFuture(event(found.view())));
+        .thenCompose(found ->
+            sent.equals(Optional.of(found.view()))
+                ? nextText(pollsLeft - 1)
+                : CompletableFuture.completedFuture(event(found.view())));
   }
 
   private String event(RequestView view) {

@@ -57,19 +57,13 @@ final class RequestIds {
       return CompletableFuture.completedFuture(Octets.ofHex(prefix));
     }
     return asker
-        .ask(
-            (ActorRef<Reply> to) ->
-                new CoordinatorCommand.FindIds(caller, prefix, MATCHES_MAX + 1, to))
+        .ask((ActorRef<Reply> to) ->
+            new CoordinatorCommand.FindIds(caller, prefix, MATCHES_MAX + 1, to))
         .thenCompose(reply -> visible(asker, matches(prefix, reply), show))
-        .thenApply(
-            views ->
-                views.stream()
-                    .filter(listed)
-                    .map(v -> new Match(v.id(), v.name(), v.state()))
-                    .toList())
-        .thenCompose(
-            found ->
-                found.isEmpty() ? archived.apply(prefix) : CompletableFuture.completedFuture(found))
+        .thenApply(views ->
+            views.stream().filter(listed).map(v -> new Match(v.id(), v.name(), v.state())).toList())
+        .thenCompose(found ->
+            found.isEmpty() ? archived.apply(prefix) : CompletableFuture.completedFuture(found))
         .thenApply(found -> only(prefix, found));
   }
 
@@ -90,13 +84,12 @@ final class RequestIds {
             .map(id -> asker.ask((ActorRef<Reply> to) -> show.apply(id, to)).toCompletableFuture())
             .toList();
     return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done ->
-                replies.stream()
-                    .map(CompletableFuture::join)
-                    .filter(CoordinatorCommand.Found.class::isInstance)
-                    .map(reply -> ((CoordinatorCommand.Found) reply).view())
-                    .toList());
+        .thenApply(done ->
+            replies.stream()
+                .map(CompletableFuture::join)
+                .filter(CoordinatorCommand.Found.class::isInstance)
+                .map(reply -> ((CoordinatorCommand.Found) reply).view())
+                .toList());
   }
 
   private static Octets only(String prefix, List<Match> found) {

@@ -79,10 +79,9 @@ final class RequestRoutes {
         path(
             DeviceLogRoute.PATH,
             () ->
-                onGet(
-                    () ->
-                        new DeviceLogRoute(setup.ring(), asker)
-                            .read(request, requester, Sight.ofRequester(requester)))),
+                onGet(() ->
+                    new DeviceLogRoute(setup.ring(), asker)
+                        .read(request, requester, Sight.ofRequester(requester)))),
         path("formats", () -> onGet(() -> history.formats(requester))),
         path("grants", () -> onGet(() -> mandates.grants(request, requester))),
         pathPrefix("ID", prefix -> oneRequest(request, prefix, requester)));
@@ -104,11 +103,10 @@ final class RequestRoutes {
         path(
             "events",
             () ->
-                onGet(
-                    () ->
-                        now.get()
-                            .thenApply(
-                                found -> RequestEvents.stream(request, found, lookup, requester)))),
+                onGet(() ->
+                    now.get()
+                        .thenApply(
+                            found -> RequestEvents.stream(request, found, lookup, requester)))),
         path("end", () -> onPost(() -> end(request, now))),
         path("cancel", () -> onPost(() -> id.get().thenCompose(full -> cancel(full, requester)))));
   }
@@ -143,19 +141,18 @@ final class RequestRoutes {
     Optional<String> key = request.header(IDEMPOTENCY_KEY).map(header -> unquoted(header));
     return bodies
         .read(request, SubmitBody.class)
-        .thenCompose(
-            body ->
-                submissions.ifAdmitted(
-                    body,
-                    requester,
-                    any -> true,
-                    signed -> {
-                      if (key.filter(k -> !k.equals(signed.request().nonce())).isPresent()) {
-                        throw Problem.badRequest(
-                            IDEMPOTENCY_KEY + " must equal the nonce of the signed request");
-                      }
-                      return submissions.submitIfAdmitted(signed, body, waitFor);
-                    }))
+        .thenCompose(body ->
+            submissions.ifAdmitted(
+                body,
+                requester,
+                any -> true,
+                signed -> {
+                  if (key.filter(k -> !k.equals(signed.request().nonce())).isPresent()) {
+                    throw Problem.badRequest(
+                        IDEMPOTENCY_KEY + " must equal the nonce of the signed request");
+                  }
+                  return submissions.submitIfAdmitted(signed, body, waitFor);
+                }))
         .thenApply(Submissions.Submitted::response);
   }
 
@@ -163,18 +160,17 @@ final class RequestRoutes {
     Duration waitFor = Routes.waitOf(request, setup);
     return bodies
         .read(request, RangeBody.class)
-        .thenCompose(
-            range ->
-                range.submit(
-                    entry ->
-                        submissions
-                            .ifAdmitted(
-                                entry,
-                                requester,
-                                any -> true,
-                                signed -> submissions.submitIfAdmitted(signed, entry, waitFor))
-                            .thenApply(Submissions.Submitted::view),
-                    problem -> problem.refusal(requester).ifPresent(asker.coordinator()::tell)))
+        .thenCompose(range ->
+            range.submit(
+                entry ->
+                    submissions
+                        .ifAdmitted(
+                            entry,
+                            requester,
+                            any -> true,
+                            signed -> submissions.submitIfAdmitted(signed, entry, waitFor))
+                        .thenApply(Submissions.Submitted::view),
+                problem -> problem.refusal(requester).ifPresent(asker.coordinator()::tell)))
         .thenApply(Routes::ok);
   }
 
@@ -197,9 +193,8 @@ final class RequestRoutes {
     int limit = Routes.limitOf(request, 100, 100);
     Optional<String> after = request.query().get("after").map(Routes::requireId);
     return asker
-        .ask(
-            (ActorRef<CoordinatorCommand.RequestList> replyTo) ->
-                new CoordinatorCommand.ListRequests(requester, replyTo))
+        .ask((ActorRef<CoordinatorCommand.RequestList> replyTo) ->
+            new CoordinatorCommand.ListRequests(requester, replyTo))
         .thenApply(list -> Routes.ok(page(list.requests(), after, limit)));
   }
 
@@ -214,16 +209,14 @@ final class RequestRoutes {
 
   CompletionStage<Reply> cancel(Octets id, String requester) {
     return asker
-        .ask(
-            (ActorRef<CoordinatorCommand.Reply> replyTo) ->
-                new CoordinatorCommand.Cancel(id, requester, replyTo))
-        .thenApply(
-            reply -> {
-              if (reply instanceof CoordinatorCommand.NotTaken no) {
-                throw Problem.refused(no.why(), Optional.of(id));
-              }
-              return Routes.ok(RequestLookup.whole(RequestLookup.found(reply)));
-            });
+        .ask((ActorRef<CoordinatorCommand.Reply> replyTo) ->
+            new CoordinatorCommand.Cancel(id, requester, replyTo))
+        .thenApply(reply -> {
+          if (reply instanceof CoordinatorCommand.NotTaken no) {
+            throw Problem.refused(no.why(), Optional.of(id));
+          }
+          return Routes.ok(RequestLookup.whole(RequestLookup.found(reply)));
+        });
   }
 
   private static Reply signature(CoordinatorCommand.Found found) {

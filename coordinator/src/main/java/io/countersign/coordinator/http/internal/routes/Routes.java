@@ -127,10 +127,8 @@ final class Routes {
     this.metrics = new MetricsRoute(ring, asker, facts, CaService.get(system), delegations);
     this.sealed =
         agreement
-            .map(
-                key ->
-                    new SealedRecipient(
-                        ring.genesis().hex(), setup.coordinator(), key, setup.clock()))
+            .map(key ->
+                new SealedRecipient(ring.genesis().hex(), setup.coordinator(), key, setup.clock()))
             .map(opener -> new SealedRoutes(system, setup, opener, this::unsealed, answers));
   }
 
@@ -201,10 +199,8 @@ final class Routes {
       return byCard(request, answers::bounded);
     }
     return requester(request)
-        .thenCompose(
-            name ->
-                authenticated(
-                    request, name, () -> v1(BodyReader.ofRequester(request, name), name)));
+        .thenCompose(name ->
+            authenticated(request, name, () -> v1(BodyReader.ofRequester(request, name), name)));
   }
 
   /** Returns true for an approver's call without a certificate or token, if the ring allows it. */
@@ -252,11 +248,10 @@ final class Routes {
   private Reply revokedServices() {
     List<String> serials =
         ring.parties(Role.SERVICE).stream()
-            .flatMap(
-                now ->
-                    ring.history(now.name()).stream()
-                        .map(Ring.Party::serial)
-                        .filter(serial -> now.revoked() || !serial.equals(now.serial())))
+            .flatMap(now ->
+                ring.history(now.name()).stream()
+                    .map(Ring.Party::serial)
+                    .filter(serial -> now.revoked() || !serial.equals(now.serial())))
             .distinct()
             .toList();
     return ok(Map.of("serials", serials));
@@ -265,21 +260,19 @@ final class Routes {
   private Route cardRoutes(Request request, String card) {
     return concat(
         pathPrefix("inbox", () -> inbox.routes(request, Optional.of(card))),
-        openPgp.read(
-            () -> {
-              String unused = calls.caller(request, Optional.empty());
-            }),
+        openPgp.read(() -> {
+          String unused = calls.caller(request, Optional.empty());
+        }),
         path("records/NUMBER", sequence -> onCardGet(request, () -> records.showToCard(sequence))),
         path("attachments/HASH", sha256 -> onCardGet(request, () -> attachments.show(sha256))));
   }
 
   /** Spends the card's call, and then reads. */
   private Route onCardGet(Request request, Supplier<CompletionStage<Reply>> read) {
-    return onGet(
-        () -> {
-          String unused = calls.caller(request, Optional.empty());
-          return read.get();
-        });
+    return onGet(() -> {
+      String unused = calls.caller(request, Optional.empty());
+      return read.get();
+    });
   }
 
   /** Identifies the requester by the access token if there is one, else by the certificate. */
@@ -321,9 +314,8 @@ final class Routes {
         path(
             "status",
             () ->
-                onGet(
-                    () ->
-                        ask(requester).thenApply(status -> ok(PolicyDetails.json(status, ring))))),
+                onGet(() ->
+                    ask(requester).thenApply(status -> ok(PolicyDetails.json(status, ring))))),
         path(ReceiptRoutes.PATH, () -> receipts.routes(request)),
         path("log-head", () -> logHead.of(request, requester)),
         path("rehearsal", () -> rehearsal.ofRequester(request, requester)),
@@ -347,11 +339,10 @@ final class Routes {
         path(
             OpenPgpRoutes.PATH,
             () ->
-                onPost(
-                    () ->
-                        bodies
-                            .read(request, OpenPgpRoutes.Upload.class)
-                            .thenCompose(body -> openPgp.store(key(name), requester, body)))),
+                onPost(() ->
+                    bodies
+                        .read(request, OpenPgpRoutes.Upload.class)
+                        .thenCompose(body -> openPgp.store(key(name), requester, body)))),
         path("public.pem", () -> onGetNow(() -> pem(key(name)))),
         authority.routes(request, requester, () -> key(name)));
   }

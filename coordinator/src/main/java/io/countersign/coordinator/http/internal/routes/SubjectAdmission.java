@@ -30,14 +30,13 @@ record SubjectAdmission(Asker asker, Ring ring) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     return areTaken()
-        .thenApply(
-            taken ->
-                taken
-                    ? Optional.empty()
-                    : Optional.of(
-                        new EvidenceException(
-                            "request",
-                            "the members of this ring may not read a subject: ask again without one, or run 'countersign ring upgrade'")));
+        .thenApply(taken ->
+            taken
+                ? Optional.empty()
+                : Optional.of(
+                    new EvidenceException(
+                        "request",
+                        "the members of this ring may not read a subject: ask again without one, or run 'countersign ring upgrade'")));
   }
 
   private static boolean hasSubject(SignedRequest signed, Optional<Octets> content) {

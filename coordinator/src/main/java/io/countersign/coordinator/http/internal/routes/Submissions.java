@@ -81,19 +81,17 @@ final class Submissions {
       }
       Octets id = Admission.idOf(body.request()).orElseThrow();
       return asker
-          .ask(
-              (ActorRef<CoordinatorCommand.Reply> to) ->
-                  new CoordinatorCommand.Show(id, requester, Duration.ZERO, to))
+          .ask((ActorRef<CoordinatorCommand.Reply> to) ->
+              new CoordinatorCommand.Show(id, requester, Duration.ZERO, to))
           .thenCompose(reply -> archives.orArchived(reply, requester))
-          .thenApply(
-              reply -> {
-                if (reply instanceof CoordinatorCommand.Found found
-                    && found.view().over()
-                    && visible.test(found.request())) {
-                  return submitted(found);
-                }
-                throw problem;
-              });
+          .thenApply(reply -> {
+            if (reply instanceof CoordinatorCommand.Found found
+                && found.view().over()
+                && visible.test(found.request())) {
+              return submitted(found);
+            }
+            throw problem;
+          });
     }
     return submit.apply(signed);
   }
@@ -134,11 +132,10 @@ final class Submissions {
         .thenCombine(
             new SubjectAdmission(asker, setup.ring()).refusal(signed, body.content()),
             (earlier, subject) -> earlier.or(() -> subject))
-        .thenCompose(
-            why ->
-                why.isPresent()
-                    ? knownOrRefused(signed, why.get())
-                    : preconditions.ifGrants(signed, body, () -> submit(signed, body, waitFor)));
+        .thenCompose(why ->
+            why.isPresent()
+                ? knownOrRefused(signed, why.get())
+                : preconditions.ifGrants(signed, body, () -> submit(signed, body, waitFor)));
   }
 
   /**
@@ -147,17 +144,15 @@ final class Submissions {
    */
   private CompletionStage<Submitted> knownOrRefused(SignedRequest signed, EvidenceException why) {
     return asker
-        .ask(
-            (ActorRef<CoordinatorCommand.Reply> replyTo) ->
-                new CoordinatorCommand.Show(
-                    signed.id(), signed.request().requester(), Duration.ZERO, replyTo))
-        .thenApply(
-            reply -> {
-              if (reply instanceof CoordinatorCommand.NotFound) {
-                throw Problem.refused(why, Optional.of(signed.id()));
-              }
-              return submitted(reply);
-            });
+        .ask((ActorRef<CoordinatorCommand.Reply> replyTo) ->
+            new CoordinatorCommand.Show(
+                signed.id(), signed.request().requester(), Duration.ZERO, replyTo))
+        .thenApply(reply -> {
+          if (reply instanceof CoordinatorCommand.NotFound) {
+            throw Problem.refused(why, Optional.of(signed.id()));
+          }
+          return submitted(reply);
+        });
   }
 
   private CompletionStage<Submitted> submit(
@@ -192,9 +187,8 @@ final class Submissions {
     if (Mandate.isMandate(signed.request())) {
       return mandates.submit(signed, body, approvals);
     }
-    return asker.ask(
-        (ActorRef<CoordinatorCommand.Reply> replyTo) ->
-            new CoordinatorCommand.Submit(signed, body.content().orElse(null), approvals, replyTo));
+    return asker.ask((ActorRef<CoordinatorCommand.Reply> replyTo) ->
+        new CoordinatorCommand.Submit(signed, body.content().orElse(null), approvals, replyTo));
   }
 
   private CompletionStage<Submitted> answer(

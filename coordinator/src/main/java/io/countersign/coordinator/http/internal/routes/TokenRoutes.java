@@ -159,13 +159,12 @@ final class TokenRoutes {
 
   private CompletionStage<Reply> end(String requester, String name) {
     return ask(new TokenQuestion.End(requester, name))
-        .thenApply(
-            ended -> {
-              if (ended.isEmpty()) {
-                throw Problem.notFound("no token '" + Name.printable(name) + "' of " + requester);
-              }
-              return Routes.ok(ended.get(0));
-            });
+        .thenApply(ended -> {
+          if (ended.isEmpty()) {
+            throw Problem.notFound("no token '" + Name.printable(name) + "' of " + requester);
+          }
+          return Routes.ok(ended.get(0));
+        });
   }
 
   private TokenQuestion creation(String requester, Octets certificate, TokenBody body) {
@@ -195,9 +194,8 @@ final class TokenRoutes {
 
   private CompletionStage<List<TokenView>> ask(TokenQuestion question) {
     return asker
-        .ask(
-            (ActorRef<CoordinatorCommand.TokenReply> replyTo) ->
-                new CoordinatorCommand.AskTokens(question, replyTo))
+        .ask((ActorRef<CoordinatorCommand.TokenReply> replyTo) ->
+            new CoordinatorCommand.AskTokens(question, replyTo))
         .thenApply(TokenRoutes::tokens);
   }
 

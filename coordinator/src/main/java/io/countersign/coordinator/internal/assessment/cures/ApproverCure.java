@@ -33,26 +33,22 @@ public final class ApproverCure {
                   LinkedHashMap::new,
                   Collectors.toList()))
           .values()
-          .forEach(
-              devices ->
-                  keysByDevices
-                      .computeIfAbsent(devices, same -> new ArrayList<>())
-                      .add(key.name()));
+          .forEach(devices ->
+              keysByDevices.computeIfAbsent(devices, same -> new ArrayList<>()).add(key.name()));
     }
     int all = shares.ring().inForce(Role.DEVICE).size();
     List<Step> steps = new ArrayList<>();
-    keysByDevices.forEach(
-        (devices, names) ->
-            steps.add(
-                Step.run(
-                        "member",
-                        "add",
-                        Cures.enrolment(steps.size()),
-                        "--device",
-                        devices.size() == all ? "all" : String.join(",", devices),
-                        "--key",
-                        String.join(",", names))
-                    .administered()));
+    keysByDevices.forEach((devices, names) ->
+        steps.add(
+            Step.run(
+                    "member",
+                    "add",
+                    Cures.enrolment(steps.size()),
+                    "--device",
+                    devices.size() == all ? "all" : String.join(",", devices),
+                    "--key",
+                    String.join(",", names))
+                .administered()));
     return steps;
   }
 

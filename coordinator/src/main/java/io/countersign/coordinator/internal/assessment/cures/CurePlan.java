@@ -49,9 +49,8 @@ public final class CurePlan {
         if (plan.stream().noneMatch(step::repeats)) {
           added.add(step);
         } else if (step.procedure().isEmpty()) {
-          plan.replaceAll(
-              planned ->
-                  step.repeats(planned) ? planned.onlyIf(eitherCondition(planned, step)) : planned);
+          plan.replaceAll(planned ->
+              step.repeats(planned) ? planned.onlyIf(eitherCondition(planned, step)) : planned);
         }
       }
       plan.addAll(added);
@@ -89,11 +88,10 @@ public final class CurePlan {
     }
     if (NODE_DOWN_CAUSES.stream().anyMatch(finding::has) && finding.state().isFault()) {
       // A start fails on a lost host, and a failed step ends the plan.
-      steps.replaceAll(
-          step ->
-              step.stage() == Stage.REPAIR && step.condition().isEmpty()
-                  ? step.onlyIf("its directory still exists")
-                  : step);
+      steps.replaceAll(step ->
+          step.stage() == Stage.REPAIR && step.condition().isEmpty()
+              ? step.onlyIf("its directory still exists")
+              : step);
     }
     return steps;
   }

@@ -223,11 +223,10 @@ public final class Cures {
             restore.stream()
                 .map(step -> replacement.isEmpty() ? step : step.given("a copy of it exists")),
             replacement.stream()
-                .map(
-                    step ->
-                        restore.isEmpty()
-                            ? step
-                            : step.given("no copy of it exists").in(Stage.FALLBACK)))
+                .map(step ->
+                    restore.isEmpty()
+                        ? step
+                        : step.given("no copy of it exists").in(Stage.FALLBACK)))
         .map(step -> step.given(loss))
         .toList();
   }

@@ -73,9 +73,8 @@ public final class Replacement {
   private List<String> dealers(Ring.KeySet key) {
     return shares.holders(key, state -> !state.isBroken() && state != Share.BEHIND).stream()
         .filter(device -> shares.of(key, device) != Share.AWAY || !isReplaced(device))
-        .filter(
-            device ->
-                shares.of(key, device) == Share.USABLE || !shares.losesSharesOnRestart(device))
+        .filter(device ->
+            shares.of(key, device) == Share.USABLE || !shares.losesSharesOnRestart(device))
         .toList();
   }
 
@@ -89,11 +88,9 @@ public final class Replacement {
     // The replacement deals these keys new shares itself. Other orders go on.
     List<String> ordered =
         ring.policy().custody().reshares().stream()
-            .filter(
-                order ->
-                    keys.stream().anyMatch(key -> key.name().equals(order.key()))
-                        || successors.keySet().stream()
-                            .anyMatch(old -> order.holder(old).isPresent()))
+            .filter(order ->
+                keys.stream().anyMatch(key -> key.name().equals(order.key()))
+                    || successors.keySet().stream().anyMatch(old -> order.holder(old).isPresent()))
             .map(Custody.Reshare::key)
             .toList();
     if (!ordered.isEmpty()) {
@@ -121,15 +118,14 @@ public final class Replacement {
     }
     boolean haveSameApprovers = keys.stream().map(this::approverOptions).distinct().count() == 1;
     steps.addAll(successors.size() == 1 && haveSameApprovers ? inOneOrder() : keyByKey());
-    successors.forEach(
-        (old, next) ->
-            steps.addAll(
-                Cures.inheritBackup(
-                    shares.tokensAndBackups(),
-                    old,
-                    RingSites.isSite(ring, old)
-                        ? List.of(next, next + RingSites.SOURCE_SUFFIX)
-                        : List.of(next))));
+    successors.forEach((old, next) ->
+        steps.addAll(
+            Cures.inheritBackup(
+                shares.tokensAndBackups(),
+                old,
+                RingSites.isSite(ring, old)
+                    ? List.of(next, next + RingSites.SOURCE_SUFFIX)
+                    : List.of(next))));
     return steps;
   }
 
@@ -175,22 +171,20 @@ public final class Replacement {
         .filter(device -> isReplaced(device) && !dealers(admin).contains(device))
         .filter(device -> keys.stream().allMatch(key -> canSpare(key, device)))
         .limit(Math.max(0, missingSigners))
-        .map(
-            device ->
-                Step.run("member", "revoke", device)
-                    .administered()
-                    .irreversibleBecause(REVOCATION_WARNING))
+        .map(device ->
+            Step.run("member", "revoke", device)
+                .administered()
+                .irreversibleBecause(REVOCATION_WARNING))
         .toList();
   }
 
   /** Returns true if t other dealers are reachable, and would keep their shares over a restart. */
   private boolean isSafeWithout(Ring.KeySet key, String device) {
     return dealers(key).stream()
-            .filter(
-                other ->
-                    !other.equals(device)
-                        && !shares.losesSharesOnRestart(other)
-                        && shares.of(key, other) != Share.AWAY)
+            .filter(other ->
+                !other.equals(device)
+                    && !shares.losesSharesOnRestart(other)
+                    && shares.of(key, other) != Share.AWAY)
             .count()
         >= key.record().threshold();
   }
@@ -286,12 +280,11 @@ public final class Replacement {
     arguments.add("--no-key");
     arguments.addAll(additionOptions(shares.tokensAndBackups(), successors.keySet()));
     steps.add(Cures.run("device add", arguments).administered());
-    successors.forEach(
-        (old, next) -> {
-          if (RingSites.isSite(ring, old)) {
-            steps.addAll(installSite(ring, next));
-          }
-        });
+    successors.forEach((old, next) -> {
+      if (RingSites.isSite(ring, old)) {
+        steps.addAll(installSite(ring, next));
+      }
+    });
     Map<List<String>, List<String>> keysByOptions = new LinkedHashMap<>();
     for (Ring.KeySet key : keys) {
       String devices =
@@ -300,10 +293,8 @@ public final class Replacement {
       options.addAll(approverOptions(key));
       keysByOptions.computeIfAbsent(options, same -> new ArrayList<>()).add(key.name());
     }
-    keysByOptions.forEach(
-        (options, names) ->
-            steps.add(
-                Cures.run("key reshare", names, options.toArray(String[]::new)).administered()));
+    keysByOptions.forEach((options, names) ->
+        steps.add(Cures.run("key reshare", names, options.toArray(String[]::new)).administered()));
     steps.add(removal());
     return steps;
   }

@@ -90,12 +90,11 @@ public final class Restoring {
       return List.of(node);
     }
     return RingHosts.neighbours(ring, node).stream()
-        .filter(
-            one ->
-                one.equals(node)
-                    || (affected.test(one)
-                        && isRestoredAtSite(one)
-                        && tokensAndBackups.renews(one) == tokensAndBackups.renews(node)))
+        .filter(one ->
+            one.equals(node)
+                || (affected.test(one)
+                    && isRestoredAtSite(one)
+                    && tokensAndBackups.renews(one) == tokensAndBackups.renews(node)))
         .toList();
   }
 
@@ -200,10 +199,9 @@ public final class Restoring {
     }
     nodes.stream()
         .flatMap(node -> ring.keysOf(node).stream())
-        .filter(
-            key ->
-                !key.deleted()
-                    && ring.policy().custody().unlock(key.name()).equals(Custody.Storage.ARMING))
+        .filter(key ->
+            !key.deleted()
+                && ring.policy().custody().unlock(key.name()).equals(Custody.Storage.ARMING))
         .distinct()
         .forEach(key -> steps.add(UnlockCure.byRecord(ring, key, first)));
     steps.add(confirm());
@@ -246,9 +244,8 @@ public final class Restoring {
         coordinatorDown.subject().substring(coordinatorDown.subject().lastIndexOf(' ') + 1);
     return Stream.concat(
             coordinatorDown.cure().stream()
-                .filter(
-                    step ->
-                        step.condition().isEmpty() || step.stage().compareTo(Stage.RESTORE) <= 0)
+                .filter(step ->
+                    step.condition().isEmpty() || step.stage().compareTo(Stage.RESTORE) <= 0)
                 .map(step -> step.stage() == Stage.RESTORE ? addressedTo(coordinator, step) : step),
             Stream.of(Cures.REVIEW))
         .toList();

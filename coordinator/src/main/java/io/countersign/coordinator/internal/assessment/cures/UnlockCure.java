@@ -63,9 +63,8 @@ public final class UnlockCure {
   private static boolean needsOwnCard(Shares shares, Ring.KeySet key, List<String> devices) {
     return devices.stream()
         .flatMap(device -> shares.lock(key, device).stream())
-        .anyMatch(
-            lock ->
-                UnlockAdvice.needsOwnCard(shares.ring(), key.name(), lock.agents(), lock.need()));
+        .anyMatch(lock ->
+            UnlockAdvice.needsOwnCard(shares.ring(), key.name(), lock.agents(), lock.need()));
   }
 
   /**

@@ -53,13 +53,12 @@ public record AuthorityFacts(
   public AuthorityFacts or(AuthorityFacts earlier) {
     return new AuthorityFacts(
         authorities.stream()
-            .map(
-                one ->
-                    earlier.authorities.stream()
-                        .filter(was -> was.key().equals(one.key()))
-                        .findFirst()
-                        .map(one::or)
-                        .orElse(one))
+            .map(one ->
+                earlier.authorities.stream()
+                    .filter(was -> was.key().equals(one.key()))
+                    .findFirst()
+                    .map(one::or)
+                    .orElse(one))
             .toList(),
         databaseFails,
         servers,

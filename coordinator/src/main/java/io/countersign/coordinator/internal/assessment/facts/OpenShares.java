@@ -65,10 +65,9 @@ public final class OpenShares {
             .toList();
     return locks.shares().stream()
         .filter(share -> share.key().equals(key) && !isLost(share))
-        .filter(
-            share ->
-                share.state().equals(LockState.LOCKED)
-                    || (share.state().equals(LockState.HELD) && awaited.contains(share.device())))
+        .filter(share ->
+            share.state().equals(LockState.LOCKED)
+                || (share.state().equals(LockState.HELD) && awaited.contains(share.device())))
         .map(LocksView.Share::device)
         .toList();
   }

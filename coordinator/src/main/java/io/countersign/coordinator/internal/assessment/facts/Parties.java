@@ -143,13 +143,9 @@ public final class Parties {
     return approvers()
         .filter(one -> one.node().equals(node) && !one.state().equals("expired"))
         .findFirst()
-        .map(
-            one ->
-                new Sign(
-                    node,
-                    one.state().equals(Sign.LOCKED) ? Sign.UP : one.state(),
-                    -1,
-                    one.reason()));
+        .map(one ->
+            new Sign(
+                node, one.state().equals(Sign.LOCKED) ? Sign.UP : one.state(), -1, one.reason()));
   }
 
   private PartyState card(String name) {

@@ -48,12 +48,11 @@ public final class RingHosts {
   public static List<String> neighbours(Ring ring, String node) {
     Ring.Party own = ring.party(node).orElseThrow();
     return ring.parties().stream()
-        .filter(
-            one ->
-                one.name().equals(node)
-                    || (!one.revoked()
-                        && one.role() != Role.REQUESTER
-                        && areNeighbours(ring, own, one)))
+        .filter(one ->
+            one.name().equals(node)
+                || (!one.revoked()
+                    && one.role() != Role.REQUESTER
+                    && areNeighbours(ring, own, one)))
         .sorted(Comparator.comparing(one -> one.role() != Role.DEVICE))
         .map(Ring.Party::name)
         .toList();

@@ -270,10 +270,9 @@ public final class Shares {
     boolean needsOwnApprovers = isAdmin(key) || ring.settings(key.name()).ownerConsent();
     long withQuorum =
         remaining.stream()
-            .filter(
-                device ->
-                    quorums(key).spareOnRecord(SampleRequest.IDEAL, device) >= 0
-                        || hasClass(key, device))
+            .filter(device ->
+                quorums(key).spareOnRecord(SampleRequest.IDEAL, device) >= 0
+                    || hasClass(key, device))
             .count();
     return needsOwnApprovers && withQuorum < threshold
         ? Optional.of(Loss.APPROVERS)

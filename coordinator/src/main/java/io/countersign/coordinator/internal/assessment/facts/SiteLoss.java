@@ -90,9 +90,8 @@ public record SiteLoss(String site, String outcome, String reason) {
     List<String> lines =
         all.stream()
             .filter(one -> one.is(STOPS))
-            .map(
-                one ->
-                    "the ring would not survive the loss of %s: %s".formatted(one.site, one.reason))
+            .map(one ->
+                "the ring would not survive the loss of %s: %s".formatted(one.site, one.reason))
             .toList();
     if (!lines.isEmpty() || all.isEmpty()) {
       return lines;

@@ -24,11 +24,10 @@ public record StandbyReceipts(Ring ring, CopyReceipts receipts, Instant now) {
         .copy(copy.id())
         .filter(one -> HotStandbys.isHot(one) && copy.current())
         .flatMap(receipts::lastRenewed)
-        .map(
-            last ->
-                last.isBefore(now.minus(STALE_AFTER))
-                    ? copy.with(CopyState.STALE, "has not confirmed a current copy since " + last)
-                    : copy.with(CopyState.CURRENT, ""))
+        .map(last ->
+            last.isBefore(now.minus(STALE_AFTER))
+                ? copy.with(CopyState.STALE, "has not confirmed a current copy since " + last)
+                : copy.with(CopyState.CURRENT, ""))
         .orElse(copy);
   }
 }

@@ -81,19 +81,14 @@ public final class StolenCard {
     return Optional.of(
         roster.requesters(RingRecord.SWA).stream()
             .map(RingRecord.PartyEntry::name)
-            .filter(
-                name ->
-                    ring.policy()
-                        .requester(name)
-                        .filter(one -> !one.person().isEmpty())
-                        .isPresent())
+            .filter(name ->
+                ring.policy().requester(name).filter(one -> !one.person().isEmpty()).isPresent())
             .findFirst()
             .filter(name -> worksWithoutAnyTwo(people, List.of(SampleRequest.IDEAL)))
-            .map(
-                name ->
-                    "%s, or %s, after which its person counts for its signatures and changes too"
-                        .formatted(
-                            warning, Step.run("member", "rights", name, "--person", "").phrase()))
+            .map(name ->
+                "%s, or %s, after which its person counts for its signatures and changes too"
+                    .formatted(
+                        warning, Step.run("member", "rights", name, "--person", "").phrase()))
             .orElse(warning));
   }
 
@@ -136,9 +131,8 @@ public final class StolenCard {
   private boolean isApproved(SampleRequest request, Predicate<String> present) {
     Ring.KeySet key = ring.swa();
     return roster.devices(key.record()).stream()
-            .filter(
-                device ->
-                    request.count(roster, approversAt(device), present) >= ring.quorum(key, device))
+            .filter(device ->
+                request.count(roster, approversAt(device), present) >= ring.quorum(key, device))
             .count()
         >= key.record().threshold();
   }

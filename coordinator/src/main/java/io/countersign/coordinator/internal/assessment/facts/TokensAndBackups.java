@@ -95,11 +95,9 @@ public record TokensAndBackups(
   /** Returns where a node's backup is, as a clause after a semicolon; or nothing. */
   public String backupClause(String node) {
     return backup(node)
-        .map(
-            copy ->
-                "; its backup %s, which %d of %s open, %s"
-                    .formatted(
-                        copy.id(), copy.need(), Wording.list(custodians(copy)), location(copy)))
+        .map(copy ->
+            "; its backup %s, which %d of %s open, %s"
+                .formatted(copy.id(), copy.need(), Wording.list(custodians(copy)), location(copy)))
         .orElse("");
   }
 

@@ -48,11 +48,9 @@ public final class ApproverFindings {
     List<StatusView.AgentView> agents =
         shares.status().agents().stream()
             .filter(agent -> FAILING.contains(agent.state()))
-            .filter(
-                agent ->
-                    agent.node().equals(name)
-                        || (away
-                            && ring.policy().delegations().trustedBy(agent.name()).contains(name)))
+            .filter(agent ->
+                agent.node().equals(name)
+                    || (away && ring.policy().delegations().trustedBy(agent.name()).contains(name)))
             .toList();
     if (!away && agents.isEmpty()) {
       return Optional.empty();
@@ -89,14 +87,12 @@ public final class ApproverFindings {
   /** Returns the keys that lack a quorum at a device of these approvers. */
   static List<Ring.KeySet> shortOf(Shares shares, List<StatusView.AgentView> agents) {
     return shares.living().stream()
-        .filter(
-            key ->
-                agents.stream()
-                    .filter(
-                        agent ->
-                            agent.keys().contains(key.name())
-                                && shares.holders(key).contains(agent.device()))
-                    .anyMatch(agent -> shares.spareApprovers(key, agent.device()) < 0))
+        .filter(key ->
+            agents.stream()
+                .filter(agent ->
+                    agent.keys().contains(key.name())
+                        && shares.holders(key).contains(agent.device()))
+                .anyMatch(agent -> shares.spareApprovers(key, agent.device()) < 0))
         .toList();
   }
 
@@ -142,12 +138,10 @@ public final class ApproverFindings {
         shares.living().stream()
             .filter(key -> !shares.quorums(key).isBlocked())
             .filter(key -> !shares.margin(key).needed().isEmpty())
-            .filter(
-                key ->
-                    shares.holders(key).stream()
-                        .allMatch(
-                            one ->
-                                shares.spareApprovers(key, one) == shares.spareOnRecord(key, one)))
+            .filter(key ->
+                shares.holders(key).stream()
+                    .allMatch(
+                        one -> shares.spareApprovers(key, one) == shares.spareOnRecord(key, one)))
             .toList();
     List<String> needed =
         keys.stream().flatMap(key -> shares.margin(key).needed().stream()).distinct().toList();

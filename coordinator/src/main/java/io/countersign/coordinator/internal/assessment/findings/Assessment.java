@@ -90,10 +90,9 @@ public record Assessment(
       }
       new SiteFindings(ring, orders).explain(findings);
     }
-    signs.ifPresent(
-        known ->
-            new ClockFindings(ring, facts.reports().orElseThrow().status(), known.clocks())
-                .explain(findings));
+    signs.ifPresent(known ->
+        new ClockFindings(ring, facts.reports().orElseThrow().status(), known.clocks())
+            .explain(findings));
     facts.reports().map(ArchiveFindings::of).ifPresent(findings::addAll);
     facts.reports().map(FloodFindings::of).ifPresent(findings::addAll);
     findings.addAll(
@@ -178,12 +177,11 @@ public record Assessment(
         .forEach(findings::add);
     silentNodes.stream()
         .filter(one -> one.has(FindingCause.COORDINATOR_DOWN))
-        .map(
-            one ->
-                one.withCure(
-                    mayRegroup
-                        ? new Restoring(tokensAndBackups).whileNoneServes(one)
-                        : Restoring.beforeOtherLosses(one.cure())))
+        .map(one ->
+            one.withCure(
+                mayRegroup
+                    ? new Restoring(tokensAndBackups).whileNoneServes(one)
+                    : Restoring.beforeOtherLosses(one.cure())))
         .forEach(findings::add);
     return new Assessment(
         List.of(), adaptToRing(tokensAndBackups, findings, report), parties, List.of());

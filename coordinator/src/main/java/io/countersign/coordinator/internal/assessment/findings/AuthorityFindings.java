@@ -81,13 +81,12 @@ public final class AuthorityFindings {
         .map(Authority::stored)
         .filter(Observed::failed)
         .findFirst()
-        .map(
-            stored ->
-                Finding.of(
-                    FindingCause.CA_DATABASE_UNKNOWN,
-                    "CA database",
-                    State.UNKNOWN,
-                    "the ends of chains and CRLs are unknown (" + stored.why() + ")"));
+        .map(stored ->
+            Finding.of(
+                FindingCause.CA_DATABASE_UNKNOWN,
+                "CA database",
+                State.UNKNOWN,
+                "the ends of chains and CRLs are unknown (" + stored.why() + ")"));
   }
 
   /** Returns the finding if devices know a CRL or revocation that the CA database lacks. */
@@ -243,13 +242,10 @@ public final class AuthorityFindings {
     }
     return why(authority.compared().filter(any -> authority.terms().signsCrls()))
         .map(why -> "its revocations were not compared with the devices' (" + why + ")")
-        .or(
-            () ->
-                why(authority.served()).map(why -> "its published CRL was not read (" + why + ")"))
-        .map(
-            text ->
-                Finding.of(
-                    FindingCause.CRL_UNKNOWN, subject(authority.key()), State.UNKNOWN, text));
+        .or(() ->
+            why(authority.served()).map(why -> "its published CRL was not read (" + why + ")"))
+        .map(text ->
+            Finding.of(FindingCause.CRL_UNKNOWN, subject(authority.key()), State.UNKNOWN, text));
   }
 
   private static <T> Optional<String> why(Optional<Observed<T>> fact) {

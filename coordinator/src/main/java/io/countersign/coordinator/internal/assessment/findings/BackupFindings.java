@@ -79,20 +79,18 @@ public final class BackupFindings {
     boolean hasSingleBackups = !listed.stream().allMatch(shares.tokensAndBackups()::renews);
     if (!listed.isEmpty()) {
       others.stream()
-          .filter(
-              one ->
-                  one.has(FindingCause.BACKUP_DUE)
-                      || one.has(FindingCause.BACKUP_STORE_FAILING)
-                      || (hasSingleBackups
-                          && (one.has(FindingCause.BACKUP_UNCONFIRMED)
-                              || one.has(FindingCause.STANDBY_STALE))))
+          .filter(one ->
+              one.has(FindingCause.BACKUP_DUE)
+                  || one.has(FindingCause.BACKUP_STORE_FAILING)
+                  || (hasSingleBackups
+                      && (one.has(FindingCause.BACKUP_UNCONFIRMED)
+                          || one.has(FindingCause.STANDBY_STALE))))
           .flatMap(one -> one.cure().stream())
-          .filter(
-              step ->
-                  hasSingleBackups
-                      || step.stage() != Stage.OTHER
-                      || listed.stream()
-                          .anyMatch(one -> shares.tokensAndBackups().backup(one).isEmpty()))
+          .filter(step ->
+              hasSingleBackups
+                  || step.stage() != Stage.OTHER
+                  || listed.stream()
+                      .anyMatch(one -> shares.tokensAndBackups().backup(one).isEmpty()))
           .distinct()
           .sorted(Comparator.comparing(Step::stage))
           .forEach(steps::add);
@@ -108,11 +106,10 @@ public final class BackupFindings {
   private List<Step> firstBackups() {
     List<Ring.Party> nodes =
         ring.parties().stream()
-            .filter(
-                one ->
-                    !one.revoked()
-                        && one.role() != Role.REQUESTER
-                        && ring.policy().custody().copiesOf(one.name()).isEmpty())
+            .filter(one ->
+                !one.revoked()
+                    && one.role() != Role.REQUESTER
+                    && ring.policy().custody().copiesOf(one.name()).isEmpty())
             .toList();
     boolean renews = Feature.RENEWING_BACKUPS.in(ring.formatVersion());
     List<String> options = new ArrayList<>(List.of("--custodians", "NAMES", "--need", "2"));
@@ -205,12 +202,11 @@ public final class BackupFindings {
     for (Ring.Party device : ring.inForce(Role.DEVICE)) {
       if (!changingSoon.contains(device.name()) && hasJoinedWithoutCopy(device.name())) {
         model()
-            .ifPresent(
-                model ->
-                    addProblem(
-                        device.name(),
-                        "no backup of %s",
-                        withRenewOptionOf(model, custodians(device.name(), model))));
+            .ifPresent(model ->
+                addProblem(
+                    device.name(),
+                    "no backup of %s",
+                    withRenewOptionOf(model, custodians(device.name(), model))));
       }
     }
     if (problems.isEmpty()) {
@@ -242,9 +238,8 @@ public final class BackupFindings {
   /** Returns the steps that approve and write the backups that were noted as due. */
   private List<Step> cure() {
     List<Step> steps = unlocking(renewals.values().stream().flatMap(Set::stream).toList());
-    renewals.forEach(
-        (options, names) ->
-            steps.add(Cures.run("backup", names, options.toArray(String[]::new)).administered()));
+    renewals.forEach((options, names) ->
+        steps.add(Cures.run("backup", names, options.toArray(String[]::new)).administered()));
     if (!RingHosts.isLocal(ring)) {
       renewals.entrySet().stream()
           .filter(one -> !one.getKey().contains(RENEW))

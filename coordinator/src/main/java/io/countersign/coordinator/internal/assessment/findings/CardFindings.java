@@ -68,13 +68,12 @@ public final class CardFindings {
         State.NEEDS_STEP,
         text + shares.effect(keys),
         console
-            .map(
-                node ->
-                    List.of(
-                        Cures.at(
-                            ring,
-                            node,
-                            Step.run("member", "account", "consent", name, "--node", node))))
+            .map(node ->
+                List.of(
+                    Cures.at(
+                        ring,
+                        node,
+                        Step.run("member", "account", "consent", name, "--node", node))))
             .orElseGet(() -> unlock(name)));
   }
 

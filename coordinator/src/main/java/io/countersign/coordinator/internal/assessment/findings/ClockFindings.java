@@ -41,10 +41,9 @@ public final class ClockFindings {
   /** Adds a finding for each wrong clock, and removes those that call its node down. */
   public void explain(List<Finding> findings) {
     List<String> cutOff = wrongClocks.stream().map(this::nodeCutOffBy).toList();
-    findings.removeIf(
-        finding ->
-            NODE_DOWN_CAUSES.stream().anyMatch(finding::has)
-                && cutOff.stream().anyMatch(node -> finding.subject().endsWith(" " + node)));
+    findings.removeIf(finding ->
+        NODE_DOWN_CAUSES.stream().anyMatch(finding::has)
+            && cutOff.stream().anyMatch(node -> finding.subject().endsWith(" " + node)));
     List<ClockOffset> dissentingMajority = dissentingMajority();
     if (dissentingMajority.isEmpty()) {
       wrongClocks.forEach(
@@ -109,16 +108,14 @@ public final class ClockFindings {
   private List<ClockOffset> dissentingMajority() {
     List<ClockOffset> votes =
         wrongClocks.stream()
-            .filter(
-                clock ->
-                    status.devices().stream()
-                        .anyMatch(device -> device.name().equals(nodeCutOffBy(clock))))
+            .filter(clock ->
+                status.devices().stream()
+                    .anyMatch(device -> device.name().equals(nodeCutOffBy(clock))))
             .toList();
     int voters = votes.size() + devicesInStep().size();
     return votes.stream()
-        .map(
-            clock ->
-                votes.stream().filter(other -> !other.relativeTo(clock).exceedsLimit()).toList())
+        .map(clock ->
+            votes.stream().filter(other -> !other.relativeTo(clock).exceedsLimit()).toList())
         .filter(agreeing -> agreeing.size() > 1 && 2 * agreeing.size() > voters)
         .findFirst()
         .orElse(List.of());

@@ -251,9 +251,8 @@ public record CoordinatorFindings(
       return List.of(BRING_BACK);
     }
     return regroup().stream()
-        .map(
-            step ->
-                silent.isEmpty() ? step : step.given("no silent coordinator can be brought back"))
+        .map(step ->
+            silent.isEmpty() ? step : step.given("no silent coordinator can be brought back"))
         .toList();
   }
 

@@ -26,13 +26,12 @@ final class CopyFindings {
     return copies(authority)
         .doubt()
         .filter(text -> !copies(authority).rebuilding().isEmpty())
-        .map(
-            text ->
-                Finding.of(
-                    FindingCause.CA_DATABASE_REBUILDING,
-                    AuthorityFindings.subject(authority.key()),
-                    State.UNKNOWN,
-                    text + "; searches are incomplete until that ends"));
+        .map(text ->
+            Finding.of(
+                FindingCause.CA_DATABASE_REBUILDING,
+                AuthorityFindings.subject(authority.key()),
+                State.UNKNOWN,
+                text + "; searches are incomplete until that ends"));
   }
 
   /** Returns the finding if the devices' copies could not be compared with the database. */
@@ -40,27 +39,25 @@ final class CopyFindings {
     return copies(authority)
         .doubt()
         .filter(text -> copies(authority).rebuilding().isEmpty())
-        .map(
-            text ->
-                Finding.of(
-                    FindingCause.CA_COPIES_UNREAD,
-                    AuthorityFindings.subject(authority.key()),
-                    State.UNKNOWN,
-                    text));
+        .map(text ->
+            Finding.of(
+                FindingCause.CA_COPIES_UNREAD,
+                AuthorityFindings.subject(authority.key()),
+                State.UNKNOWN,
+                text));
   }
 
   static Optional<Finding> chainLost(Authority authority) {
     return joined(copies(authority).chainAt())
-        .map(
-            devices ->
-                new Finding(
-                    FindingCause.CA_DATABASE_LOST,
-                    AuthorityFindings.subject(authority.key()),
-                    State.NEEDS_STEP,
-                    "the CA database has lost its certificate, and too few devices have a copy ("
-                        + devices
-                        + ")",
-                    importChain(authority.key())));
+        .map(devices ->
+            new Finding(
+                FindingCause.CA_DATABASE_LOST,
+                AuthorityFindings.subject(authority.key()),
+                State.NEEDS_STEP,
+                "the CA database has lost its certificate, and too few devices have a copy ("
+                    + devices
+                    + ")",
+                importChain(authority.key())));
   }
 
   static List<Step> importChain(String key) {
@@ -81,51 +78,47 @@ final class CopyFindings {
     return Stream.of(
             copies(authority)
                 .gap()
-                .map(
-                    text ->
-                        Finding.of(
-                            FindingCause.CA_INVENTORY_PARTIAL,
-                            subject,
-                            State.ADVICE,
-                            text,
-                            listMissing(authority),
-                            Step.byHand(
-                                "enter each earlier certificate that you have, and the root last, which ends this advice: 'openssl asn1parse -in FILE -strparse 4 -noout -out FILE.tbs', then 'countersign sign FILE.tbs --key %s'"
-                                    .formatted(authority.key())))),
+                .map(text ->
+                    Finding.of(
+                        FindingCause.CA_INVENTORY_PARTIAL,
+                        subject,
+                        State.ADVICE,
+                        text,
+                        listMissing(authority),
+                        Step.byHand(
+                            "enter each earlier certificate that you have, and the root last, which ends this advice: 'openssl asn1parse -in FILE -strparse 4 -noout -out FILE.tbs', then 'countersign sign FILE.tbs --key %s'"
+                                .formatted(authority.key())))),
             copies(authority)
                 .loss()
-                .map(
-                    text ->
-                        Finding.of(
-                            FindingCause.CA_CERTIFICATES_MISSING,
-                            subject,
-                            State.ADVICE,
-                            text,
-                            Step.byHand(
-                                "enter each again from its file, or revoke it with 'ca revoke --serial SERIAL --allow-unknown'"),
-                            Step.byHand(
-                                "to give up the rest, empty the directory ca-copies of that device while the coordinator runs"))),
+                .map(text ->
+                    Finding.of(
+                        FindingCause.CA_CERTIFICATES_MISSING,
+                        subject,
+                        State.ADVICE,
+                        text,
+                        Step.byHand(
+                            "enter each again from its file, or revoke it with 'ca revoke --serial SERIAL --allow-unknown'"),
+                        Step.byHand(
+                            "to give up the rest, empty the directory ca-copies of that device while the coordinator runs"))),
             joined(copies(authority).earlier())
-                .map(
-                    devices ->
-                        Finding.of(
-                            FindingCause.CA_COPIES_UNSUPPORTED,
-                            subject,
-                            State.ADVICE,
-                            "devices of an earlier release keep no copies of its certificates, so a restored coordinator may lack some unnoticed",
-                            Step.byHand("upgrade " + devices),
-                            listMissing(authority).onlyIf(RESTORED))),
+                .map(devices ->
+                    Finding.of(
+                        FindingCause.CA_COPIES_UNSUPPORTED,
+                        subject,
+                        State.ADVICE,
+                        "devices of an earlier release keep no copies of its certificates, so a restored coordinator may lack some unnoticed",
+                        Step.byHand("upgrade " + devices),
+                        listMissing(authority).onlyIf(RESTORED))),
             joined(copies(authority).failing())
-                .map(
-                    devices ->
-                        Finding.of(
-                            FindingCause.CA_COPIES_FAILING,
-                            subject,
-                            State.ADVICE,
-                            devices + " cannot keep copies of its certificates",
-                            Step.byHand(
-                                "there, free 256 MiB and let the node write to its directory ca-copies; delete a file in it that has reached 4 GiB"),
-                            listMissing(authority).onlyIf(RESTORED))))
+                .map(devices ->
+                    Finding.of(
+                        FindingCause.CA_COPIES_FAILING,
+                        subject,
+                        State.ADVICE,
+                        devices + " cannot keep copies of its certificates",
+                        Step.byHand(
+                            "there, free 256 MiB and let the node write to its directory ca-copies; delete a file in it that has reached 4 GiB"),
+                        listMissing(authority).onlyIf(RESTORED))))
         .flatMap(Optional::stream)
         .toList();
   }

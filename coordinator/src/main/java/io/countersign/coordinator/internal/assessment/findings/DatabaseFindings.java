@@ -46,14 +46,13 @@ public final class DatabaseFindings {
         .map(Member::authorityUntil)
         .filter(end -> end != 0)
         .min(Long::compare)
-        .flatMap(
-            end ->
-                expiry(
-                    "database",
-                    "its authority's certificate",
-                    end,
-                    now,
-                    "renew it, and put it on every server and into each coordinator's sslrootcert"))
+        .flatMap(end ->
+            expiry(
+                "database",
+                "its authority's certificate",
+                end,
+                now,
+                "renew it, and put it on every server and into each coordinator's sslrootcert"))
         .ifPresent(all::add);
     for (Member server : members) {
       String subject = "database " + server.address();

@@ -53,15 +53,13 @@ public final class DeviceFindings {
   static List<String> broken(Shares shares) {
     Custody custody = shares.ring().policy().custody();
     return shares.living().stream()
-        .flatMap(
-            key ->
-                shares.holders(key, Share::isBroken).stream()
-                    .filter(
-                        device ->
-                            custody
-                                .reshare(key.name())
-                                .filter(order -> order.holder(device).isEmpty())
-                                .isEmpty()))
+        .flatMap(key ->
+            shares.holders(key, Share::isBroken).stream()
+                .filter(device ->
+                    custody
+                        .reshare(key.name())
+                        .filter(order -> order.holder(device).isEmpty())
+                        .isEmpty()))
         .distinct()
         .toList();
   }
@@ -480,10 +478,9 @@ public final class DeviceFindings {
     List<Step> restores = broken.stream().flatMap(device -> restore(device).stream()).toList();
     boolean backedUp =
         shares.living().stream()
-            .anyMatch(
-                key ->
-                    shares.holders(key, Share::isBroken).stream()
-                        .anyMatch(one -> shares.isInBackup(key, one)));
+            .anyMatch(key ->
+                shares.holders(key, Share::isBroken).stream()
+                    .anyMatch(one -> shares.isInBackup(key, one)));
     return backedUp || !replacement.isPossible()
         ? restores
         : List.of(

@@ -45,13 +45,12 @@ public final class ExpiryFindings {
     Map<String, Instant> cards = new TreeMap<>();
     ring.record()
         .cards()
-        .forEach(
-            (name, end) -> {
-              if (!ring.revokes(ring.agent(name).orElseThrow())
-                  && end < now.plus(AHEAD).getEpochSecond()) {
-                cards.put(name, Instant.ofEpochSecond(Math.max(0, end)));
-              }
-            });
+        .forEach((name, end) -> {
+          if (!ring.revokes(ring.agent(name).orElseThrow())
+              && end < now.plus(AHEAD).getEpochSecond()) {
+            cards.put(name, Instant.ofEpochSecond(Math.max(0, end)));
+          }
+        });
     Map<String, Instant> certificates = new TreeMap<>();
     for (Ring.Party party : ring.parties()) {
       Instant end = party.tls().getNotAfter().toInstant();
@@ -78,12 +77,11 @@ public final class ExpiryFindings {
   /** Returns the keys of which a device lacks its quorum and has an expired card. */
   private static List<Ring.KeySet> withExpiredCards(Shares shares) {
     return shares.living().stream()
-        .filter(
-            key ->
-                shares.holders(key).stream()
-                    .filter(device -> shares.spareApprovers(key, device) < 0)
-                    .flatMap(device -> shares.approvers(key, device).stream())
-                    .anyMatch(agent -> agent.state().equals("expired")))
+        .filter(key ->
+            shares.holders(key).stream()
+                .filter(device -> shares.spareApprovers(key, device) < 0)
+                .flatMap(device -> shares.approvers(key, device).stream())
+                .anyMatch(agent -> agent.state().equals("expired")))
         .toList();
   }
 
@@ -140,15 +138,14 @@ public final class ExpiryFindings {
   public static List<Finding> ofTokens(List<TokenView> tokens, Instant now) {
     return tokens.stream()
         .filter(token -> token.until() < now.plus(TOKENS_AHEAD).getEpochSecond())
-        .map(
-            token ->
-                Finding.of(
-                    FindingCause.TOKEN_EXPIRY,
-                    "token " + token.name(),
-                    State.ADVICE,
-                    "expires at " + Instant.ofEpochSecond(token.until()),
-                    Step.run("member", "token", "create", "NAME"),
-                    Step.byHand("give the new token to its user")))
+        .map(token ->
+            Finding.of(
+                FindingCause.TOKEN_EXPIRY,
+                "token " + token.name(),
+                State.ADVICE,
+                "expires at " + Instant.ofEpochSecond(token.until()),
+                Step.run("member", "token", "create", "NAME"),
+                Step.byHand("give the new token to its user")))
         .toList();
   }
 }

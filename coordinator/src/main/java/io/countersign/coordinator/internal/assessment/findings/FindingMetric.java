@@ -54,13 +54,12 @@ public final class FindingMetric {
           one.issued(),
           Math::min);
     }
-    earliest.forEach(
-        (labels, issued) ->
-            gauge.dataPoint(
-                GaugeSnapshot.GaugeDataPointSnapshot.builder()
-                    .labels(labels)
-                    .value(issued.doubleValue())
-                    .build()));
+    earliest.forEach((labels, issued) ->
+        gauge.dataPoint(
+            GaugeSnapshot.GaugeDataPointSnapshot.builder()
+                .labels(labels)
+                .value(issued.doubleValue())
+                .build()));
     return gauge.build();
   }
 
@@ -70,18 +69,12 @@ public final class FindingMetric {
             .name("countersign_finding")
             .help("1 for each finding. 'countersign status' prints its cure.");
     findings.stream()
-        .map(
-            one ->
-                Labels.of(
-                    "cause", one.cause(), "state", one.state().label(), "subject", one.subject()))
+        .map(one ->
+            Labels.of("cause", one.cause(), "state", one.state().label(), "subject", one.subject()))
         .distinct()
-        .forEach(
-            labels ->
-                gauge.dataPoint(
-                    GaugeSnapshot.GaugeDataPointSnapshot.builder()
-                        .labels(labels)
-                        .value(1)
-                        .build()));
+        .forEach(labels ->
+            gauge.dataPoint(
+                GaugeSnapshot.GaugeDataPointSnapshot.builder().labels(labels).value(1).build()));
     return gauge.build();
   }
 }

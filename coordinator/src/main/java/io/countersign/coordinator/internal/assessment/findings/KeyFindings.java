@@ -125,10 +125,8 @@ public final class KeyFindings {
     }
     List<Step> restores =
         BoundDevices.in(order.waitingFor()).stream()
-            .flatMap(
-                device ->
-                    new Restoring(shares.tokensAndBackups())
-                        .inPlace(device, other -> false).stream())
+            .flatMap(device ->
+                new Restoring(shares.tokensAndBackups()).inPlace(device, other -> false).stream())
             .map(step -> step.given("no other device can return, and no node has a later record"))
             .toList();
     if (!restores.isEmpty()) {
@@ -262,13 +260,12 @@ public final class KeyFindings {
         .flatMap(device -> shares.lock(key, device).stream())
         .filter(lock -> !lock.problem().isEmpty())
         .findFirst()
-        .map(
-            lock ->
-                Finding.of(
-                    FindingCause.LOCK_PROBLEM,
-                    subject,
-                    State.ADVICE,
-                    "at %s, %s".formatted(lock.device(), lock.problem())));
+        .map(lock ->
+            Finding.of(
+                FindingCause.LOCK_PROBLEM,
+                subject,
+                State.ADVICE,
+                "at %s, %s".formatted(lock.device(), lock.problem())));
   }
 
   /** Returns the advice to add a device to the keys that need all of theirs. */

@@ -28,13 +28,11 @@ public final class LaptopFindings {
       return findings;
     }
     List<Finding> result = new ArrayList<>(findings);
-    result.removeIf(
-        finding ->
-            finding.has(FindingCause.NO_SPARE_COORDINATOR)
-                || absent.stream()
-                    .anyMatch(
-                        laptop ->
-                            isDeviceDown(laptop, finding) || isCoordinatorDown(laptop, finding)));
+    result.removeIf(finding ->
+        finding.has(FindingCause.NO_SPARE_COORDINATOR)
+            || absent.stream()
+                .anyMatch(
+                    laptop -> isDeviceDown(laptop, finding) || isCoordinatorDown(laptop, finding)));
     int present = all.size() - absent.size();
     boolean hasMajority = 2 * present > all.size();
     result.add(

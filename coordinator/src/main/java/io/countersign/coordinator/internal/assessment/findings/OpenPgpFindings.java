@@ -29,10 +29,8 @@ final class OpenPgpFindings {
     }
     OpenPgpKeys all = facts.openPgp().value().orElse(OpenPgpKeys.NONE);
     return all.expiring().stream()
-        .filter(
-            key ->
-                key.expires() > 0
-                    && key.expires() < now.plus(ExpiryFindings.AHEAD).getEpochSecond())
+        .filter(key ->
+            key.expires() > 0 && key.expires() < now.plus(ExpiryFindings.AHEAD).getEpochSecond())
         .map(key -> finding(all, key, key.expires() <= now.getEpochSecond()))
         .toList();
   }

@@ -99,12 +99,11 @@ public final class PauseFindings {
     return shares.ring().inForce(Role.DEVICE).stream()
         .map(Ring.Party::name)
         .filter(name -> shares.reports(name, DeviceCondition.PAUSED))
-        .map(
-            name ->
-                ofDevice(
-                    name,
-                    "'countersign doctor' there says by whom and why",
-                    RingHosts.hasSites(shares.ring())))
+        .map(name ->
+            ofDevice(
+                name,
+                "'countersign doctor' there says by whom and why",
+                RingHosts.hasSites(shares.ring())))
         .toList();
   }
 

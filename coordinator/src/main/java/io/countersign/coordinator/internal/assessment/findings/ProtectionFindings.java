@@ -89,10 +89,8 @@ public final class ProtectionFindings {
     // 'node protect' refuses a device whose shares are in no backup.
     List<String> withoutBackup =
         unprotected.stream()
-            .filter(
-                name ->
-                    !ring.keysOf(name).isEmpty()
-                        && ring.policy().custody().copiesOf(name).isEmpty())
+            .filter(name ->
+                !ring.keysOf(name).isEmpty() && ring.policy().custody().copiesOf(name).isEmpty())
             .toList();
     List<Step> cure = new ArrayList<>();
     if (!withoutBackup.isEmpty() && renewingPeers(ring, Role.DEVICE).isEmpty()) {
@@ -142,9 +140,8 @@ public final class ProtectionFindings {
   public static List<String> renewingPeers(Ring ring, Role role) {
     return ring.parties(role).stream()
         .map(Ring.Party::name)
-        .filter(
-            name ->
-                ring.policy().custody().copiesOf(name).stream().anyMatch(RenewingBackups::renews))
+        .filter(name ->
+            ring.policy().custody().copiesOf(name).stream().anyMatch(RenewingBackups::renews))
         .toList();
   }
 

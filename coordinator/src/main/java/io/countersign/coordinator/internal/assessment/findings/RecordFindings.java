@@ -116,17 +116,16 @@ public final class RecordFindings {
   private static Optional<Finding> interim(Ring ring) {
     return ring.interimCoordinator()
         .map(interim -> interim.party().name())
-        .map(
-            name ->
-                Finding.of(
-                    FindingCause.INTERIM_COORDINATOR,
-                    "coordinator " + name,
-                    State.NEEDS_STEP,
-                    "is an interim coordinator, so resharings wait and evidence may not verify",
-                    Rebuilding.listing(ring, name),
-                    Step.run("member", "revoke", "NAME")
-                        .administered()
-                        .onlyIf("another coordinator is lost too")));
+        .map(name ->
+            Finding.of(
+                FindingCause.INTERIM_COORDINATOR,
+                "coordinator " + name,
+                State.NEEDS_STEP,
+                "is an interim coordinator, so resharings wait and evidence may not verify",
+                Rebuilding.listing(ring, name),
+                Step.run("member", "revoke", "NAME")
+                    .administered()
+                    .onlyIf("another coordinator is lost too")));
   }
 
   /**
@@ -155,16 +154,15 @@ public final class RecordFindings {
   private static List<Finding> rotations(Services services) {
     return services.domains().stream()
         .filter(one -> DomainRoots.minVersion(services, one) < DomainRoots.version(services, one))
-        .map(
-            one ->
-                Finding.of(
-                    FindingCause.ROTATION_UNFINISHED,
-                    "root key of domain " + one.name(),
-                    State.ADVICE,
-                    "its rotation is unfinished, so the earlier key still counts",
-                    Step.byHand("unseal the domain's services, and back them up"),
-                    Step.run("service", "key", "rotate-root", "--finish", "--domain", one.name())
-                        .administered()))
+        .map(one ->
+            Finding.of(
+                FindingCause.ROTATION_UNFINISHED,
+                "root key of domain " + one.name(),
+                State.ADVICE,
+                "its rotation is unfinished, so the earlier key still counts",
+                Step.byHand("unseal the domain's services, and back them up"),
+                Step.run("service", "key", "rotate-root", "--finish", "--domain", one.name())
+                    .administered()))
         .toList();
   }
 }

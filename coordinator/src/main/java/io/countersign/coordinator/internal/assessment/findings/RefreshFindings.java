@@ -36,17 +36,15 @@ public final class RefreshFindings {
    */
   public static Optional<Finding> of(Ring ring, Instant now) {
     return DueRefresh.of(ring, now)
-        .filter(
-            due ->
-                due.keys().stream().anyMatch(key -> ReshareOrder.pending(ring, key, now).isEmpty()))
-        .map(
-            due ->
-                Finding.of(
-                    FindingCause.REFRESH_DUE,
-                    "refresh",
-                    Finding.State.ADVICE,
-                    "is due for " + due.text(),
-                    Cures.refresh(List.of("--all"), "--card", "CARD")));
+        .filter(due ->
+            due.keys().stream().anyMatch(key -> ReshareOrder.pending(ring, key, now).isEmpty()))
+        .map(due ->
+            Finding.of(
+                FindingCause.REFRESH_DUE,
+                "refresh",
+                Finding.State.ADVICE,
+                "is due for " + due.text(),
+                Cures.refresh(List.of("--all"), "--card", "CARD")));
   }
 
   /**
@@ -111,11 +109,10 @@ public final class RefreshFindings {
   private static boolean wasRestoredSinceRefresh(Ring ring, Ring.KeySet key, Custody.Copy backup) {
     return ring.policy().custody().restores().stream()
         .filter(restore -> restore.copy().equals(backup.id()))
-        .anyMatch(
-            restore ->
-                RenewingBackups.renews(backup)
-                    ? restore.id().startsWith(RenewingBackups.restorePrefix(ring, backup.party()))
-                    : backup.keyIds().containsAll(key.record().families().values()));
+        .anyMatch(restore ->
+            RenewingBackups.renews(backup)
+                ? restore.id().startsWith(RenewingBackups.restorePrefix(ring, backup.party()))
+                : backup.keyIds().containsAll(key.record().families().values()));
   }
 
   /** Returns true if the backup was last renewed after the key got its present shares. */

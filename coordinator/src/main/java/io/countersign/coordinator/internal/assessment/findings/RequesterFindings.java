@@ -91,10 +91,9 @@ public final class RequesterFindings {
     }
     return quorums.samples().stream()
         .findFirst()
-        .map(
-            one ->
-                "no requester has a quorum, and the requests of %s cannot be approved by %s"
-                    .formatted(one.requester(), Wording.list(new TreeSet<>(one.barred()))))
+        .map(one ->
+            "no requester has a quorum, and the requests of %s cannot be approved by %s"
+                .formatted(one.requester(), Wording.list(new TreeSet<>(one.barred()))))
         .orElse(NO_REQUESTER);
   }
 

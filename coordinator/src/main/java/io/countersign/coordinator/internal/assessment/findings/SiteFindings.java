@@ -42,15 +42,13 @@ public record SiteFindings(Ring ring, List<CustodyView.Order> orders) {
         findings.replaceAll(
             finding -> isAboutSilentNode(finding, unused) ? leftOver(finding, site) : finding);
       } else if (ring.policy().custody().leaving().contains(site)) {
-        findings.replaceAll(
-            finding ->
-                isAboutSilentNode(finding, List.of(site)) ? leaving(finding, site) : finding);
+        findings.replaceAll(finding ->
+            isAboutSilentNode(finding, List.of(site)) ? leaving(finding, site) : finding);
       } else if (isNew(device)
           && findings.stream().anyMatch(finding -> isAboutSilentNode(finding, List.of(site)))) {
         findings.removeIf(finding -> isAboutSilentNode(finding, RingSites.leftBy(ring, site)));
-        findings.replaceAll(
-            finding ->
-                isAboutSilentNode(finding, List.of(site)) ? joining(finding, site) : finding);
+        findings.replaceAll(finding ->
+            isAboutSilentNode(finding, List.of(site)) ? joining(finding, site) : finding);
       }
     }
   }

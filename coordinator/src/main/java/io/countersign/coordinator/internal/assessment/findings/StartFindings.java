@@ -26,9 +26,8 @@ public final class StartFindings {
   private static boolean isUnheard(Finding finding, List<PartyState> parties) {
     return (finding.has(FindingCause.DEVICE_DOWN) || finding.has(FindingCause.APPROVERS_DOWN))
         && parties.stream()
-            .anyMatch(
-                party ->
-                    party.evidenceMillis() < 0 && finding.subject().endsWith(" " + party.name()));
+            .anyMatch(party ->
+                party.evidenceMillis() < 0 && finding.subject().endsWith(" " + party.name()));
   }
 
   private static Finding awaited(Finding silent) {

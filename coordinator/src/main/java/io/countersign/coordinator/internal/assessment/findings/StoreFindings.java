@@ -52,11 +52,10 @@ public final class StoreFindings {
    */
   public List<Finding> all(Optional<Shares> shares) {
     return of(ring.parties().stream().map(Ring.Party::name).toList()).stream()
-        .map(
-            finding ->
-                finding.has(FindingCause.BACKUP_SOURCE_DAMAGED) && shares.isPresent()
-                    ? withRestores(finding, shares.get())
-                    : finding)
+        .map(finding ->
+            finding.has(FindingCause.BACKUP_SOURCE_DAMAGED) && shares.isPresent()
+                ? withRestores(finding, shares.get())
+                : finding)
         .toList();
   }
 
@@ -68,15 +67,13 @@ public final class StoreFindings {
     List<Finding> findings = new ArrayList<>(List.of(damage));
     ring.parties().stream()
         .map(Ring.Party::name)
-        .filter(
-            node ->
-                receipts.report(ring, node).has(Condition.DAMAGED) && receipts.isOnHost(ring, node))
+        .filter(node ->
+            receipts.report(ring, node).has(Condition.DAMAGED) && receipts.isOnHost(ring, node))
         .filter(node -> !shares.losesSharesOnRestart(node) && !broken.contains(node))
-        .forEach(
-            node ->
-                findings.add(
-                    damage.withCure(
-                        new Restoring(shares.tokensAndBackups()).inPlace(node, other -> false))));
+        .forEach(node ->
+            findings.add(
+                damage.withCure(
+                    new Restoring(shares.tokensAndBackups()).inPlace(node, other -> false))));
     return damage.withCure(CurePlan.of(findings));
   }
 

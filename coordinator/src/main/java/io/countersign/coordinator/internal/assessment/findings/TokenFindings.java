@@ -66,15 +66,13 @@ public final class TokenFindings {
       token
           .problem()
           .map(problem -> tokenFinding(token.device(), problem))
-          .ifPresent(
-              found -> {
-                findings.removeIf(
-                    one ->
-                        found.state().isFault()
-                            && one.subject().equals(found.subject())
-                            && SYMPTOMS.stream().anyMatch(one::has));
-                findings.add(found);
-              });
+          .ifPresent(found -> {
+            findings.removeIf(one ->
+                found.state().isFault()
+                    && one.subject().equals(found.subject())
+                    && SYMPTOMS.stream().anyMatch(one::has));
+            findings.add(found);
+          });
     }
     withoutBackup(findings).ifPresent(findings::add);
     if (!tokensAndBackups.devicesWithFailedToken().isEmpty()) {
@@ -246,20 +244,18 @@ public final class TokenFindings {
     }
     List<String> devices =
         tokens.keySet().stream()
-            .filter(
-                device ->
-                    keys.stream()
-                        .anyMatch(key -> key.indexOf(device).isPresent() && !isSaved(key, device)))
+            .filter(device ->
+                keys.stream()
+                    .anyMatch(key -> key.indexOf(device).isPresent() && !isSaved(key, device)))
             .toList();
     // The cure of a failed device comes first, and may replace it.
     boolean allDevicesWork =
         tokensAndBackups.devicesWithFailedToken().isEmpty()
             && keys.stream()
-                .allMatch(
-                    key ->
-                        shares
-                            .holders(key, share -> share == Share.AWAY || share.isBroken())
-                            .isEmpty());
+                .allMatch(key ->
+                    shares
+                        .holders(key, share -> share == Share.AWAY || share.isBroken())
+                        .isEmpty());
     List<Step> cure =
         allDevicesWork
             ? BackupFindings.stepsToBackUp(shares, devices, others)
@@ -278,10 +274,8 @@ public final class TokenFindings {
   /** Returns the devices that use the same token, or copies of one key. */
   private List<String> usersOf(DeviceToken token) {
     return tokens.values().stream()
-        .filter(
-            other ->
-                other.key().equals(token.key())
-                    || tokenIdentity(other).equals(tokenIdentity(token)))
+        .filter(other ->
+            other.key().equals(token.key()) || tokenIdentity(other).equals(tokenIdentity(token)))
         .map(DeviceToken::device)
         .toList();
   }
@@ -300,10 +294,9 @@ public final class TokenFindings {
   private Optional<Finding> sharedToken(List<String> users) {
     List<Ring.KeySet> keys =
         shares.living().stream()
-            .filter(
-                key ->
-                    shares.holders(key).stream().filter(users::contains).count()
-                        >= Math.max(2, key.record().threshold()))
+            .filter(key ->
+                shares.holders(key).stream().filter(users::contains).count()
+                    >= Math.max(2, key.record().threshold()))
             .toList();
     if (keys.isEmpty()) {
       return Optional.empty();

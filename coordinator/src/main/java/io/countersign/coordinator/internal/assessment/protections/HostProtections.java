@@ -62,10 +62,8 @@ final class HostProtections {
       return Kind.APPEND_ONLY_STORES.without(State.UNAVAILABLE, nodes, ONE_MACHINE);
     }
     List<String> lacking =
-        nodesWhere(
-            node ->
-                !renews(node)
-                    || receipts.report(ring, node).has(RenewalReport.Condition.PLAIN_STORE));
+        nodesWhere(node ->
+            !renews(node) || receipts.report(ring, node).has(RenewalReport.Condition.PLAIN_STORE));
     List<String> unknown = nodesWhere(node -> !lacking.contains(node) && !hasSeenItsStore(node));
     List<Step> steps = new ArrayList<>();
     if (nodes.stream().anyMatch(node -> !renews(node))) {
@@ -107,10 +105,9 @@ final class HostProtections {
     }
     List<String> lacking = nodesWhere(node -> !hasRenewingBackup(node, CopyState::restorable));
     List<String> unknown =
-        nodesWhere(
-            node ->
-                !lacking.contains(node)
-                    && !hasRenewingBackup(node, copy -> receipts.judge(ring, copy).restorable()));
+        nodesWhere(node ->
+            !lacking.contains(node)
+                && !hasRenewingBackup(node, copy -> receipts.judge(ring, copy).restorable()));
     List<Step> steps = new ArrayList<>();
     if (!lacking.isEmpty()) {
       steps.add(

@@ -101,11 +101,10 @@ public record Protections(String ring, long record, List<Protection> protections
     } else {
       steps.add(handOver(ring, approvingAll, approvingAll.equals(machines)));
     }
-    steps.replaceAll(
-        step ->
-            step.administered()
-                .onlyIf("nothing must be signed unattended")
-                .irreversibleBecause("the machines are revoked"));
+    steps.replaceAll(step ->
+        step.administered()
+            .onlyIf("nothing must be signed unattended")
+            .irreversibleBecause("the machines are revoked"));
     return Kind.PEOPLE_APPROVE.of(
         approvingAll,
         List.of(),

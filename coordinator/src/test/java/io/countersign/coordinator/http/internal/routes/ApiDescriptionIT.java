@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.InputFormat;
-import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.countersign.coordinator.MandateSamples;
@@ -329,11 +328,10 @@ class ApiDescriptionIT {
           people.takeInVersion4(
               RING.ring(),
               RingChange.of(RING.ring())
-                  .policy(
-                      policy ->
-                          policy.with(
-                              TestLimits.limits(
-                                  "+dns:test +url:http://pki.test acme=server max-lifetime=9d max-crl-validity=1d"))));
+                  .policy(policy ->
+                      policy.with(
+                          TestLimits.limits(
+                              "+dns:test +url:http://pki.test acme=server max-lifetime=9d max-crl-validity=1d"))));
           return api.send("/v1/keys/main/validation", "", "");
         });
     calls.put(
@@ -459,10 +457,9 @@ class ApiDescriptionIT {
     Ring ring = RING.ring();
     List<Custody.Custodian> cards =
         ring.policy().people().stream()
-            .map(
-                one ->
-                    new Custody.Custodian(
-                        one.name(), Enrolment.verified(one.enrolment()).agreementKey()))
+            .map(one ->
+                new Custody.Custodian(
+                    one.name(), Enrolment.verified(one.enrolment()).agreementKey()))
             .toList();
     Custody.Copy copy =
         CopyEntries.draft(
@@ -498,7 +495,9 @@ class ApiDescriptionIT {
     ObjectNode whole = JsonNodeFactory.instance.objectNode();
     whole.set("components", description.get("components"));
     whole.setAll((ObjectNode) schema);
-    assertThat(SCHEMAS.getSchema(whole.toString()).validate(body, InputFormat.JSON)).as(what).isEmpty();
+    assertThat(SCHEMAS.getSchema(whole.toString()).validate(body, InputFormat.JSON))
+        .as(what)
+        .isEmpty();
   }
 
   private static JsonNode body(String operation) {

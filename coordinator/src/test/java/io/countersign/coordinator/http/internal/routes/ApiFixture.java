@@ -121,11 +121,10 @@ final class ApiFixture {
     Ring.KeySet key = made.ring().key(TestRing.MAIN).orElseThrow();
     long created = made.ring().added(key).getEpochSecond();
     OpenPgpReading.get(coordinator.system())
-        .use(
-            bytes ->
-                Map.of(
-                    OpenPgpStore.nameOf(key.verificationKey()),
-                    new OpenPgpStore.Entry(1, bytes, "AB", "AB", created, expires, false)));
+        .use(bytes ->
+            Map.of(
+                OpenPgpStore.nameOf(key.verificationKey()),
+                new OpenPgpStore.Entry(1, bytes, "AB", "AB", created, expires, false)));
   }
 
   RequestHistory history() {
@@ -180,14 +179,13 @@ final class ApiFixture {
 
   /** Has the routes see these versions of the nodes. */
   void announce(Map<String, Integer> versions) {
-    intercept(
-        command -> {
-          if (command instanceof CoordinatorCommand.GetFormatVersions asked) {
-            asked.replyTo().tell(versions);
-            return true;
-          }
-          return false;
-        });
+    intercept(command -> {
+      if (command instanceof CoordinatorCommand.GetFormatVersions asked) {
+        asked.replyTo().tell(versions);
+        return true;
+      }
+      return false;
+    });
   }
 
   /** Starts new routes, whose commands reach the coordinator unless they are answered here. */
@@ -196,13 +194,12 @@ final class ApiFixture {
         coordinator
             .system()
             .systemActorOf(
-                Behaviors.receiveMessage(
-                    (CoordinatorCommand command) -> {
-                      if (!answered.test(command)) {
-                        coordinator.system().tell(command);
-                      }
-                      return Behaviors.same();
-                    }),
+                Behaviors.receiveMessage((CoordinatorCommand command) -> {
+                  if (!answered.test(command)) {
+                    coordinator.system().tell(command);
+                  }
+                  return Behaviors.same();
+                }),
                 "front-" + fronts.incrementAndGet(),
                 Props.empty());
     answers =

@@ -194,11 +194,8 @@ class CaApiIT {
 
     assertThat(expiries.get("expiries"))
         .filteredOn(row -> row.get("kind").asText().equals("ca"))
-        .extracting(
-            row ->
-                row.get("name").asText()
-                    + " "
-                    + Instant.ofEpochSecond(row.get("notAfter").asLong()))
+        .extracting(row ->
+            row.get("name").asText() + " " + Instant.ofEpochSecond(row.get("notAfter").asLong()))
         .containsExactly("main 2090-01-01T00:00:00Z");
 
     for (String part : List.of("chain", "inventory?type=ssh")) {

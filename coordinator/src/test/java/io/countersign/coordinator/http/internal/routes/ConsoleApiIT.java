@@ -350,11 +350,10 @@ class ConsoleApiIT {
     assertThat(overview("/expiries").get("expiries"))
         .filteredOn(row -> row.get("kind").asText().equals("delegation"))
         .singleElement()
-        .satisfies(
-            row -> {
-              assertThat(row.get("name").asText()).startsWith("cy for bo");
-              assertThat(row.get("notAfter").asLong()).isEqualTo(until.getEpochSecond());
-            });
+        .satisfies(row -> {
+          assertThat(row.get("name").asText()).startsWith("cy for bo");
+          assertThat(row.get("notAfter").asLong()).isEqualTo(until.getEpochSecond());
+        });
 
     ok(call("bo", "/v1/inbox/delegations/revocation", delegation.revocation(certificate)));
     assertThat(overview("/expiries").findValuesAsText("kind")).doesNotContain("delegation");

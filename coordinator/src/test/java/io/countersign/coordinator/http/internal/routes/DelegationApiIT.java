@@ -72,9 +72,8 @@ class DelegationApiIT {
     call("bo", path + "?for=ada", "")
         .get("chains")
         .fieldNames()
-        .forEachRemaining(
-            device ->
-                approvals.add(delegation.approve("ada", device, request, "", via).jws().text()));
+        .forEachRemaining(device ->
+            approvals.add(delegation.approve("ada", device, request, "", via).jws().text()));
     call("bo", path + "/approval?for=ada", approvals.toString());
     restart();
     assertThat(call("cy", path, "").at("/view/people/text").asText())

@@ -78,10 +78,9 @@ class InboxApiIT {
     api.settle();
     try {
       assertThat(json(api.send("/v1/signs", "", "")).get("signs"))
-          .anyMatch(
-              sign ->
-                  sign.get("name").asText().equals(ADA)
-                      && Duration.ofMillis(sign.get("millis").asLong()).toDays() == 1);
+          .anyMatch(sign ->
+              sign.get("name").asText().equals(ADA)
+                  && Duration.ofMillis(sign.get("millis").asLong()).toDays() == 1);
     } finally {
       api.ahead(Duration.ZERO);
     }

@@ -120,9 +120,8 @@ class PauseApiIT {
     for (String name : List.of("ada", "bo")) {
       StringJoiner all = new StringJoiner(" ");
       ring.inForce(Role.DEVICE)
-          .forEach(
-              device ->
-                  all.add(people.approve(ring, name, device.name(), request, "").jws().text()));
+          .forEach(device ->
+              all.add(people.approve(ring, name, device.name(), request, "").jws().text()));
       json(call(name, "/v1/inbox/" + request.id().hex() + "/approval", all.toString()));
     }
   }

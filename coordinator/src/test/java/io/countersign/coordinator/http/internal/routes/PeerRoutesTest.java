@@ -45,16 +45,15 @@ class PeerRoutesTest {
   private CompletableFuture<Reply> post(String party, String path, int bytes) {
     Optional<SSLSession> tls =
         ring.party(party)
-            .map(
-                known ->
-                    (SSLSession)
-                        Proxy.newProxyInstance(
-                            getClass().getClassLoader(),
-                            new Class<?>[] {SSLSession.class},
-                            (session, method, arguments) ->
-                                method.getName().equals("getPeerCertificates")
-                                    ? new Certificate[] {known.tls()}
-                                    : null));
+            .map(known ->
+                (SSLSession)
+                    Proxy.newProxyInstance(
+                        getClass().getClassLoader(),
+                        new Class<?>[] {SSLSession.class},
+                        (session, method, arguments) ->
+                            method.getName().equals("getPeerCertificates")
+                                ? new Certificate[] {known.tls()}
+                                : null));
     Peer peer = new Peer(InetAddress.getLoopbackAddress(), tls, () -> {});
     Body body = Body.of(Octets.of(new byte[bytes]));
     return routes.answer(Request.of("POST", path, List.of(), body, peer)).toCompletableFuture();

@@ -113,12 +113,11 @@ class PeopleApiIT {
     Mandate grant = new MandateSamples(MADE, Instant.now()).grant(2);
     String id = grant.parent().id().hex();
     CountDownLatch forwarded = new CountDownLatch(3);
-    api.watch(
-        message -> {
-          if (message instanceof DeviceProtocol.Veto veto && veto.request().hex().equals(id)) {
-            forwarded.countDown();
-          }
-        });
+    api.watch(message -> {
+      if (message instanceof DeviceProtocol.Veto veto && veto.request().hex().equals(id)) {
+        forwarded.countDown();
+      }
+    });
     assertThat(
             api.send(
                     "/v1/requests",
@@ -141,12 +140,11 @@ class PeopleApiIT {
   @Test
   void aVetoReachesEveryDevice() throws Exception {
     CountDownLatch forwarded = new CountDownLatch(3);
-    api.watch(
-        message -> {
-          if (message instanceof DeviceProtocol.Veto) {
-            forwarded.countDown();
-          }
-        });
+    api.watch(message -> {
+      if (message instanceof DeviceProtocol.Veto) {
+        forwarded.countDown();
+      }
+    });
     SignedRequest request = api.submit();
     Dissent dissent =
         new Dissent(

@@ -104,14 +104,13 @@ class TokenApiIT {
   @Test
   void itsAlertOutlastsAFailedLookup() throws Exception {
     AtomicBoolean failing = new AtomicBoolean();
-    api.intercept(
-        command -> {
-          if (failing.get() && command instanceof CoordinatorCommand.AskTokens asked) {
-            asked.replyTo().tell(new CoordinatorCommand.Unwritable("disk full", Duration.ZERO));
-            return true;
-          }
-          return false;
-        });
+    api.intercept(command -> {
+      if (failing.get() && command instanceof CoordinatorCommand.AskTokens asked) {
+        asked.replyTo().tell(new CoordinatorCommand.Unwritable("disk full", Duration.ZERO));
+        return true;
+      }
+      return false;
+    });
     json(api.send("/v1/tokens", body("ending", token("e"), "read"), ""));
     assertThat(api.send("/v1/metrics", "", "").body()).contains("token ending");
 

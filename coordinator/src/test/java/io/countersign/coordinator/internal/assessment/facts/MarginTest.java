@@ -28,9 +28,8 @@ class MarginTest {
     List<StatusView.AgentView> agents =
         devices.stream()
             .flatMap(device -> ring.agentsOf(device.name()).stream())
-            .map(
-                one ->
-                    agent(one, gone.contains(one.name()) || ring.revokes(one) ? "expired" : "up"))
+            .map(one ->
+                agent(one, gone.contains(one.name()) || ring.revokes(one) ? "expired" : "up"))
             .toList();
     StatusView status = new StatusView("", 0, "", "", 0, devices, agents, List.of(), 0, List.of());
     return Margin.of(status, ring).stream()
@@ -59,16 +58,9 @@ class MarginTest {
         IntStream.rangeClosed(1, 3).mapToObj(i -> device("device-" + i, "up")).toList();
     List<StatusView.AgentView> agents =
         IntStream.range(0, people)
-            .mapToObj(
-                i ->
-                    new StatusView.AgentView(
-                        "p" + i,
-                        devices.get(i % 3).name(),
-                        "",
-                        "up",
-                        "",
-                        "",
-                        List.of(TestRing.MAIN)))
+            .mapToObj(i ->
+                new StatusView.AgentView(
+                    "p" + i, devices.get(i % 3).name(), "", "up", "", "", List.of(TestRing.MAIN)))
             .toList();
     StatusView status = new StatusView("", 0, "", "", 0, devices, agents, List.of(), 0, List.of());
     return Work.of(() -> assertThat(Margin.of(status, RING.ring())).anyMatch(Margin::bearsLoss));

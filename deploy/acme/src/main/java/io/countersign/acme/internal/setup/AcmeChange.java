@@ -91,10 +91,9 @@ record AcmeChange(
         .filter(key -> key.record().quorums().containsKey(site))
         .map(key -> ring.quorum(key, site))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    Reason.LOCAL, site + " holds no share yet: finish adding the site first"));
+        .orElseThrow(() ->
+            new AdminException(
+                Reason.LOCAL, site + " holds no share yet: finish adding the site first"));
   }
 
   /**
@@ -152,10 +151,8 @@ record AcmeChange(
                       until.getEpochSecond(),
                       false,
                       List.of(KEY)))
-              .policy(
-                  policy ->
-                      policy.with(
-                          new AccessPolicy.Machine(card.name(), List.of(RULE), card.jws())));
+              .policy(policy ->
+                  policy.with(new AccessPolicy.Machine(card.name(), List.of(RULE), card.jws())));
         }
       }
     }

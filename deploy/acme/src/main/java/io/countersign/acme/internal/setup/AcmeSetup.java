@@ -63,11 +63,10 @@ public record AcmeSetup(
     if (dealing.isPresent()
         && KeyDealing.addTo(keys, dealing.get().deal(transcript -> {}), updater.session())
             .contains(CaCertificates.ROOT)) {
-      keys.custody(
-          custody ->
-              custody.unlock(RingRecord.SWA).equals(Custody.Storage.REQUEST)
-                  ? custody.withUnlock(CaCertificates.ROOT, Custody.Storage.REQUEST)
-                  : custody);
+      keys.custody(custody ->
+          custody.unlock(RingRecord.SWA).equals(Custody.Storage.REQUEST)
+              ? custody.withUnlock(CaCertificates.ROOT, Custody.Storage.REQUEST)
+              : custody);
     }
     updater.whenActive(() -> finish(updater, welcome));
     ChangeResult result =

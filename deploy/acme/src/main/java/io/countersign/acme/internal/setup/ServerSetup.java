@@ -113,9 +113,8 @@ public record ServerSetup(Listener listener) {
               try (BufferedReader output = child.inputReader(StandardCharsets.UTF_8)) {
                 output
                     .lines()
-                    .forEach(
-                        line ->
-                            said.add(line.replace(hidden, "").replaceFirst("^countersign: ", "")));
+                    .forEach(line ->
+                        said.add(line.replace(hidden, "").replaceFirst("^countersign: ", "")));
               }
               return child.waitFor();
             });

@@ -336,15 +336,14 @@ public final class DocumentCheck {
     }
     return content
         .map(bytes -> Reviewer.review(person.ring(), request, bytes, full))
-        .orElseGet(
-            () ->
-                Review.unseen(
-                    isGiven()
-                        ? "too large to show; your copy has the request's digest"
-                        : "not seen: "
-                            + (SpokenDigest.suits(request)
-                                ? SpokenDigest.ADVICE
-                                : "check your own copy with --document FILE")));
+        .orElseGet(() ->
+            Review.unseen(
+                isGiven()
+                    ? "too large to show; your copy has the request's digest"
+                    : "not seen: "
+                        + (SpokenDigest.suits(request)
+                            ? SpokenDigest.ADVICE
+                            : "check your own copy with --document FILE")));
   }
 
   private static Mandate mandate(Approver.VerifiedRequest asked, Octets content) {

@@ -32,10 +32,9 @@ record EarlierApprovals(Ring ring, List<SignedApproval> verified) {
     try {
       Approval stated = SignedApproval.again(text).approval();
       return ring.party(stated.device())
-          .map(
-              device ->
-                  SignedApproval.verified(
-                      text, request, ring, device, Instant.ofEpochSecond(stated.issued())));
+          .map(device ->
+              SignedApproval.verified(
+                  text, request, ring, device, Instant.ofEpochSecond(stated.issued())));
     } catch (EvidenceException invalid) {
       return Optional.empty();
     }

@@ -65,10 +65,9 @@ record Effects(Ring ring, SigningRequest request, RequestView view, String agent
   private boolean hasQuorums(Predicate<String> approvers) {
     return ring.key(request.key())
         .map(Ring.KeySet::record)
-        .filter(
-            key ->
-                key.devices().stream().filter(device -> hasQuorum(device.name(), approvers)).count()
-                    >= key.threshold())
+        .filter(key ->
+            key.devices().stream().filter(device -> hasQuorum(device.name(), approvers)).count()
+                >= key.threshold())
         .isPresent();
   }
 

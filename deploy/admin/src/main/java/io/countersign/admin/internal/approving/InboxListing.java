@@ -300,10 +300,9 @@ public record InboxListing(
     List<Headline> headlines = group.stream().flatMap(one -> one.headline().stream()).toList();
     return releaseOf(lead)
         .map(release -> lead.summary().line(release, headlines))
-        .orElseGet(
-            () ->
-                lead.summary().line(lead.headline(), lead.file())
-                    + (lead.verified() ? "" : " (not verified)"));
+        .orElseGet(() ->
+            lead.summary().line(lead.headline(), lead.file())
+                + (lead.verified() ? "" : " (not verified)"));
   }
 
   private Optional<ReleaseGroup> releaseOf(Entry entry) {
@@ -313,11 +312,10 @@ public record InboxListing(
   private ObjectNode json(Entry entry) {
     ObjectNode json = entry.json();
     releaseOf(entry)
-        .ifPresent(
-            release ->
-                json.putObject("release")
-                    .put("id", release.id())
-                    .putPOJO("headline", release.headline()));
+        .ifPresent(release ->
+            json.putObject("release")
+                .put("id", release.id())
+                .putPOJO("headline", release.headline()));
     return json;
   }
 

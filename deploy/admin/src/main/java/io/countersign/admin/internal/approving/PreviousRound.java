@@ -116,10 +116,9 @@ final class PreviousRound {
       List<SignedRequest> all, List<Approver.VerifiedRequest> shown) {
     return all.stream()
         .filter(part -> shown.stream().noneMatch(one -> one.signed().id().equals(part.id())))
-        .map(
-            part ->
-                "          the coordinator does not show you its batch for key %s, which may be unsigned"
-                    .formatted(part.request().key()))
+        .map(part ->
+            "          the coordinator does not show you its batch for key %s, which may be unsigned"
+                .formatted(part.request().key()))
         .toList();
   }
 

@@ -50,11 +50,10 @@ public record ReleaseSheet(
     lines.add("");
     lines.add(Sheet.CLAIMS);
     byKeys(Sheet::claimedLines)
-        .forEach(
-            (claims, keys) -> {
-              lines.add("for       " + keys(keys));
-              lines.addAll(claims);
-            });
+        .forEach((claims, keys) -> {
+          lines.add("for       " + keys(keys));
+          lines.addAll(claims);
+        });
     return lines;
   }
 
@@ -82,9 +81,8 @@ public record ReleaseSheet(
   /** Returns the lines that a person reads just before they confirm. */
   public List<String> confirmation() {
     List<String> lines = new ArrayList<>(release.headline().rows());
-    batches.forEach(
-        batch ->
-            lines.addAll(new Headline("Key " + key(batch), batch.headline().sentence()).rows()));
+    batches.forEach(batch ->
+        lines.addAll(new Headline("Key " + key(batch), batch.headline().sentence()).rows()));
     lines.addAll(checkLines());
     batches.stream()
         .flatMap(batch -> batch.standing().refusalLines().stream())
@@ -141,9 +139,8 @@ public record ReleaseSheet(
   /** Groups the keys by a text, so that a text which holds for several stands once. */
   private <T> Map<T, List<String>> byKeys(Function<Sheet, T> text) {
     Map<T, List<String>> keys = new LinkedHashMap<>();
-    batches.forEach(
-        batch ->
-            keys.computeIfAbsent(text.apply(batch), unused -> new ArrayList<>()).add(key(batch)));
+    batches.forEach(batch ->
+        keys.computeIfAbsent(text.apply(batch), unused -> new ArrayList<>()).add(key(batch)));
     return keys;
   }
 

@@ -173,13 +173,12 @@ public record RequestSummary(
     String plain = NamedFile.plain(name);
     String lead =
         headline
-            .map(
-                one ->
-                    (isRecord() && one.kind().equals(Headline.RING_CHANGE))
-                            || one.text().endsWith(" " + plain)
-                            || one.text().endsWith(SafeText.quoted(plain))
-                        ? one.text()
-                        : one.text() + "; " + plain)
+            .map(one ->
+                (isRecord() && one.kind().equals(Headline.RING_CHANGE))
+                        || one.text().endsWith(" " + plain)
+                        || one.text().endsWith(SafeText.quoted(plain))
+                    ? one.text()
+                    : one.text() + "; " + plain)
             .orElse(plain);
     // In most formats, the signed bytes are far fewer than the file's.
     String extent =

@@ -160,11 +160,10 @@ public record Sheet(
 
   private List<String> actingLines() {
     return authority.stream()
-        .map(
-            right ->
-                "acting    "
-                    + right.acting().text()
-                    + (right.need() > 1 ? "; " + right.need() + " delegates must sign" : ""))
+        .map(right ->
+            "acting    "
+                + right.acting().text()
+                + (right.need() > 1 ? "; " + right.need() + " delegates must sign" : ""))
         .toList();
   }
 
@@ -293,13 +292,12 @@ public record Sheet(
   List<String> chainLines() {
     return follows.entrySet().stream()
         .filter(chain -> !chain.getValue().isEmpty())
-        .map(
-            chain ->
-                chain.getValue().stream()
-                    .map(name -> Members.label(ring.policy(), name))
-                    .collect(
-                        Collectors.joining(
-                            ", then ", "follows   ", " at " + chain.getKey() + ", verified")))
+        .map(chain ->
+            chain.getValue().stream()
+                .map(name -> Members.label(ring.policy(), name))
+                .collect(
+                    Collectors.joining(
+                        ", then ", "follows   ", " at " + chain.getKey() + ", verified")))
         .toList();
   }
 

@@ -132,18 +132,13 @@ public record ShortSheet(Headline headline, List<Sheet> batches, List<String> re
     Map<String, List<String>> keys = new LinkedHashMap<>();
     for (Sheet batch : batches) {
       text.apply(batch)
-          .forEach(
-              line ->
-                  keys.computeIfAbsent(line, first -> new ArrayList<>())
-                      .add(batch.summary().key()));
+          .forEach(line ->
+              keys.computeIfAbsent(line, first -> new ArrayList<>()).add(batch.summary().key()));
     }
     List<String> lines = new ArrayList<>();
-    keys.forEach(
-        (line, names) ->
-            lines.add(
-                names.size() == batches.size()
-                    ? line
-                    : line + " (" + ReleaseSheet.keys(names) + ")"));
+    keys.forEach((line, names) ->
+        lines.add(
+            names.size() == batches.size() ? line : line + " (" + ReleaseSheet.keys(names) + ")"));
     return wrapped(lines);
   }
 

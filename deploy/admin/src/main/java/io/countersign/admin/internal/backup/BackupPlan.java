@@ -165,16 +165,15 @@ public record BackupPlan(
       throw mistake(party.name() + " has no copy to renew: give --custodians or --standby");
     }
     return last.values().stream()
-        .map(
-            copy ->
-                draft(
-                    ring,
-                    party,
-                    copy.kind(),
-                    copy.need(),
-                    copy.custodians().stream()
-                        .map(was -> person(ring, was.name()).orElse(was))
-                        .toList()));
+        .map(copy ->
+            draft(
+                ring,
+                party,
+                copy.kind(),
+                copy.need(),
+                copy.custodians().stream()
+                    .map(was -> person(ring, was.name()).orElse(was))
+                    .toList()));
   }
 
   private static Custody.Custodian custodian(Ring ring, String given, WordsCheck words)
@@ -189,15 +188,14 @@ public record BackupPlan(
           .flatMap(copy -> copy.custodians().stream())
           .filter(known -> known.name().equals(given))
           .reduce((earlier, later) -> later)
-          .orElseThrow(
-              () ->
-                  mistake(
-                      "'%s' is neither a person of the ring, a custodian, nor a file: name one of %s, or an enrolment file of 'countersign card new'"
-                          .formatted(
-                              given,
-                              ring.policy().people().stream()
-                                  .map(AccessPolicy.Person::name)
-                                  .toList())));
+          .orElseThrow(() ->
+              mistake(
+                  "'%s' is neither a person of the ring, a custodian, nor a file: name one of %s, or an enrolment file of 'countersign card new'"
+                      .formatted(
+                          given,
+                          ring.policy().people().stream()
+                              .map(AccessPolicy.Person::name)
+                              .toList())));
     }
     return enrolled(ring, Path.of(given), words);
   }

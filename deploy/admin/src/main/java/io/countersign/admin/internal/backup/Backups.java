@@ -78,11 +78,9 @@ public final class Backups {
           .neededOnlyIf(
               copies.stream()
                   .filter(copy -> !RenewingBackups.renews(copy))
-                  .anyMatch(
-                      copy ->
-                          PartyDirectories.isHere(
-                              folder,
-                              PartyDirectories.requireEligible(updater.ring(), copy.party()))));
+                  .anyMatch(copy ->
+                      PartyDirectories.isHere(
+                          folder, PartyDirectories.requireEligible(updater.ring(), copy.party()))));
       ChangeResult change =
           updater.apply(
               ring -> {

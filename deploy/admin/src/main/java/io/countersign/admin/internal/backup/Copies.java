@@ -43,10 +43,9 @@ public final class Copies {
         .flatMap(party -> ring.keysOf(party).stream())
         .flatMap(key -> ReshareOrder.nextRefresh(ring, key).stream())
         .min(Comparator.naturalOrder())
-        .map(
-            due ->
-                "the refresh that is scheduled for %s outdates these shares: repeat this command then, or daily from a timer, or add --renew"
-                    .formatted(due));
+        .map(due ->
+            "the refresh that is scheduled for %s outdates these shares: repeat this command then, or daily from a timer, or add --renew"
+                .formatted(due));
   }
 
   /**
@@ -67,18 +66,16 @@ public final class Copies {
         ring.policy()
             .custody()
             .copy(header.copy())
-            .filter(
-                one ->
-                    one.party().equals(header.party())
-                        && one.need() == header.need()
-                        && (RenewingBackups.renews(one)
-                            || one.custodians().equals(header.custodians())))
-            .orElseThrow(
-                () ->
-                    refused(
-                        file,
-                        "is not a copy that record %d lists: use a backup of 'countersign backup list'"
-                            .formatted(ring.sequence())));
+            .filter(one ->
+                one.party().equals(header.party())
+                    && one.need() == header.need()
+                    && (RenewingBackups.renews(one)
+                        || one.custodians().equals(header.custodians())))
+            .orElseThrow(() ->
+                refused(
+                    file,
+                    "is not a copy that record %d lists: use a backup of 'countersign backup list'"
+                        .formatted(ring.sequence())));
     if (RenewingBackups.renews(copy)) {
       return renewingEntry(file, copy);
     }
@@ -92,11 +89,10 @@ public final class Copies {
         .filter(then.policy().custody().copies()::contains)
         .map(listed -> CopyEntries.sealedAt(then, listed))
         .filter(held -> held.custodians().equals(file.header().custodians()))
-        .orElseThrow(
-            () ->
-                refused(
-                    file,
-                    "is not encrypted to the custodians that its record lists: use another backup"));
+        .orElseThrow(() ->
+            refused(
+                file,
+                "is not encrypted to the custodians that its record lists: use another backup"));
   }
 
   /** Returns what a hot standby's file holds, unless the standby could not take over from it. */

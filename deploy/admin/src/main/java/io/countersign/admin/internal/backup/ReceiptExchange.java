@@ -79,11 +79,10 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
   void deliver(List<String> receipts, Listener listener) throws IOException, InterruptedException {
     CopyReceipts unused = keep(receipts);
     send(receipts, coordinators())
-        .ifPresent(
-            why ->
-                listener.progress(
-                    "no coordinator took the receipt (%s); if 'countersign status' shows the copy as unconfirmed, run 'countersign backup verify FILE' there"
-                        .formatted(why)));
+        .ifPresent(why ->
+            listener.progress(
+                "no coordinator took the receipt (%s); if 'countersign status' shows the copy as unconfirmed, run 'countersign backup verify FILE' there"
+                    .formatted(why)));
   }
 
   /**
@@ -149,13 +148,12 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
     }
     return known
         .ownText(copy)
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    Reason.LOCAL,
-                    "the record does not list this host's identity key of "
-                        + copy.party()
-                        + ": see 'countersign status'"));
+        .orElseThrow(() ->
+            new AdminException(
+                Reason.LOCAL,
+                "the record does not list this host's identity key of "
+                    + copy.party()
+                    + ": see 'countersign status'"));
   }
 
   /** Tells a coordinator that a hot standby could take over with this file. Returns any failure. */
@@ -191,9 +189,8 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
       try (NodeKeys keys = NodeKeys.open(own, Clock.systemUTC())) {
         deliver(
             fresh.stream()
-                .map(
-                    id ->
-                        CopyReceipt.sign(ring, id, "", own.party(), keys.identity(), Instant.now()))
+                .map(id ->
+                    CopyReceipt.sign(ring, id, "", own.party(), keys.identity(), Instant.now()))
                 .toList(),
             Listener.SILENT);
       }
@@ -288,12 +285,11 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
       // Without a requester, the addresses found above are used.
     }
     return apis.entrySet().stream()
-        .map(
-            one ->
-                new CoordinatorConnection(
-                    one.getKey(),
-                    one.getValue().toString(),
-                    CardTls.pinnedBy(ring, one.getKey(), Clock.systemUTC())))
+        .map(one ->
+            new CoordinatorConnection(
+                one.getKey(),
+                one.getValue().toString(),
+                CardTls.pinnedBy(ring, one.getKey(), Clock.systemUTC())))
         .toList();
   }
 

@@ -314,12 +314,11 @@ public final class Sealer {
         ring.policy().custody().copiesOf(party).stream()
             .filter(one -> id.isEmpty() || one.id().equals(id))
             .reduce((earlier, later) -> HotStandbys.isHot(later) ? earlier : later)
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        Reason.REFUSED,
-                        "record %d, the latest that %s has, lists no such copy of it: run 'countersign backup %s' where a requester is"
-                            .formatted(ring.sequence(), party, party)));
+            .orElseThrow(() ->
+                new AdminException(
+                    Reason.REFUSED,
+                    "record %d, the latest that %s has, lists no such copy of it: run 'countersign backup %s' where a requester is"
+                        .formatted(ring.sequence(), party, party)));
     CopyState view = CopyState.of(ring, copy);
     if (!view.current()) {
       throw new AdminException(
@@ -346,10 +345,9 @@ public final class Sealer {
     }
     sealed.stream()
         .findFirst()
-        .ifPresent(
-            one ->
-                listener.progress(
-                    "keep backups away from this machine, and their fingerprints apart from them; the ring's is "
-                        + one.fingerprint()));
+        .ifPresent(one ->
+            listener.progress(
+                "keep backups away from this machine, and their fingerprints apart from them; the ring's is "
+                    + one.fingerprint()));
   }
 }

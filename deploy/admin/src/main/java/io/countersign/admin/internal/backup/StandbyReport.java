@@ -76,10 +76,8 @@ public final class StandbyReport {
     expect();
     return Deadline.after(LOCK_WAIT)
         .poll(LOCK_WAIT.dividedBy(10), this::tryLock, Optional::isPresent)
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    Reason.LOCAL, command + " runs here already: stop that one first"));
+        .orElseThrow(() ->
+            new AdminException(Reason.LOCAL, command + " runs here already: stop that one first"));
   }
 
   private Optional<ProcessLock> tryLock() throws IOException {

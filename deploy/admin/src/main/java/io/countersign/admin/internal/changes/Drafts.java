@@ -193,13 +193,12 @@ final class Drafts {
   /** Returns the keys without the signatures of their metadata, which differ from run to run. */
   private static List<RingRecord.KeyEntry> unsignedKeys(Configuration content) {
     return content.record().keys().stream()
-        .map(
-            key ->
-                new RingRecord.KeyEntry(
-                    key.record().substring(0, key.record().lastIndexOf('.') + 1),
-                    key.families(),
-                    key.holders(),
-                    key.deleted()))
+        .map(key ->
+            new RingRecord.KeyEntry(
+                key.record().substring(0, key.record().lastIndexOf('.') + 1),
+                key.families(),
+                key.holders(),
+                key.deleted()))
         .toList();
   }
 

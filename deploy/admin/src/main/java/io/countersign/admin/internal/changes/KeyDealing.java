@@ -233,13 +233,12 @@ public final class KeyDealing {
         made.pin(),
         made.certificates(),
         made.further().stream()
-            .map(
-                key ->
-                    new Outcome.FurtherKey(
-                        key.record(),
-                        key.families(),
-                        key.holders(),
-                        KeyApprovers.of(key, planned, now)))
+            .map(key ->
+                new Outcome.FurtherKey(
+                    key.record(),
+                    key.families(),
+                    key.holders(),
+                    KeyApprovers.of(key, planned, now)))
             .toList());
   }
 
@@ -348,11 +347,10 @@ public final class KeyDealing {
       if (!KeyType.of(ring().swa().record()).hasDealer()) {
         plan.keys().stream()
             .filter(key -> KeyType.ofBits(key.bits()).hasDealer())
-            .forEach(
-                key ->
-                    progress(
-                        "an RSA key has a dealer: %s knows key %s while it generates it. A new Ed25519 key has none"
-                            .formatted(plan.leadOf(key), key.name())));
+            .forEach(key ->
+                progress(
+                    "an RSA key has a dealer: %s knows key %s while it generates it. A new Ed25519 key has none"
+                        .formatted(plan.leadOf(key), key.name())));
       }
       List<PlanKey> here =
           plan.keys().stream()

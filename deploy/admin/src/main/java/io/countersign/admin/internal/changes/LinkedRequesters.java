@@ -17,7 +17,8 @@ import java.util.function.Predicate;
  * still have their keys, and could go on signing under their grants.
  *
  * <p>This never stands in the way of the revocation. The proposer, or a requester that the ring
- * needs for its next change, keeps only the right to propose one. If even that would make the record invalid, the requester is unchanged, and a warning says so.
+ * needs for its next change, keeps only the right to propose one. If even that would make the
+ * record invalid, the requester is unchanged, and a warning says so.
  *
  * @param proposer the requester or person who asks for the change
  */
@@ -49,13 +50,12 @@ public record LinkedRequesters(Ring ring, String proposer, Instant now) {
         .filter(rights -> !isRevoked(rights.name(), after))
         .flatMap(rights -> after.policy().requester(rights.name()).stream())
         .filter(rights -> leaves(rights.person(), after))
-        .map(
-            rights ->
-                rights.keys().equals(ONLY_CHANGES)
-                    ? "%1$s, the requester of %2$s, is still needed to change the ring. Its grants end, and it can then only propose changes. Revoke it from another requester, which 'countersign member add-requester' adds."
-                        .formatted(rights.name(), rights.person())
-                    : "This record cannot also end %1$s, the requester of %2$s. Once it is active, run 'countersign member revoke %2$s' again."
-                        .formatted(rights.name(), rights.person()))
+        .map(rights ->
+            rights.keys().equals(ONLY_CHANGES)
+                ? "%1$s, the requester of %2$s, is still needed to change the ring. Its grants end, and it can then only propose changes. Revoke it from another requester, which 'countersign member add-requester' adds."
+                    .formatted(rights.name(), rights.person())
+                : "This record cannot also end %1$s, the requester of %2$s. Once it is active, run 'countersign member revoke %2$s' again."
+                    .formatted(rights.name(), rights.person()))
         .toList();
   }
 
@@ -89,11 +89,10 @@ public record LinkedRequesters(Ring ring, String proposer, Instant now) {
     RingChange wider =
         change
             .copy()
-            .policy(
-                policy ->
-                    policy.with(
-                        new AccessPolicy.Requester(
-                            rights.name(), rights.person(), keys, rights.oidc())));
+            .policy(policy ->
+                policy.with(
+                    new AccessPolicy.Requester(
+                        rights.name(), rights.person(), keys, rights.oidc())));
     return allowed(wider).map(after -> wider);
   }
 

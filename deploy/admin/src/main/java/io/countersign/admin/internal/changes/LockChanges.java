@@ -19,9 +19,8 @@ final class LockChanges {
     List<String> keys =
         changed(before, after).stream()
             .map(KeyRecord::name)
-            .filter(
-                key ->
-                    losses.stream().noneMatch(loss -> loss.losesKey() && loss.keys().contains(key)))
+            .filter(key ->
+                losses.stream().noneMatch(loss -> loss.losesKey() && loss.keys().contains(key)))
             .toList();
     if (keys.isEmpty()) {
       return List.of();
@@ -33,15 +32,12 @@ final class LockChanges {
 
   static List<KeyRecord> changed(Configuration before, Configuration after) {
     return after.keyRecords().stream()
-        .filter(
-            key ->
-                before.policy().custody().isLocked(key.name())
-                    && before.key(key.name()).isPresent())
-        .filter(
-            key ->
-                !LockCards.of(before, key.name())
-                    .entrySet()
-                    .containsAll(LockCards.of(after, key.name()).entrySet()))
+        .filter(key ->
+            before.policy().custody().isLocked(key.name()) && before.key(key.name()).isPresent())
+        .filter(key ->
+            !LockCards.of(before, key.name())
+                .entrySet()
+                .containsAll(LockCards.of(after, key.name()).entrySet()))
         .toList();
   }
 }

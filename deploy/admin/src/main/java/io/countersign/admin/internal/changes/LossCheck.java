@@ -68,14 +68,13 @@ public final class LossCheck {
   /** Returns the warning for a change by which its proposer gives up the right to propose. */
   static Optional<Loss> ofProposer(Ring ring, Configuration after, String proposer) {
     return Proposers.risk(ring, after, proposer, SurvivalEvidence.NONE)
-        .map(
-            risk ->
-                new Loss(
-                    Loss.Kind.UNPROVEN,
-                    List.of(risk.key()),
-                    "relies on unproven proposers",
-                    "After this, %s cannot propose changes. If nobody else can, the ring can never be changed again: to be sure, let one who remains run this command."
-                        .formatted(proposer)));
+        .map(risk ->
+            new Loss(
+                Loss.Kind.UNPROVEN,
+                List.of(risk.key()),
+                "relies on unproven proposers",
+                "After this, %s cannot propose changes. If nobody else can, the ring can never be changed again: to be sure, let one who remains run this command."
+                    .formatted(proposer)));
   }
 
   /** Returns the warning for the keys that depend on cards of which nothing is known. */

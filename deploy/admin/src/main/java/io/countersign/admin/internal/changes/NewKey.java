@@ -63,11 +63,11 @@ public record NewKey(
   static String describe(List<NewKey> keys, Ring ring) {
     List<String> devices = devices(ring);
     return """
-        version = 2
-        ring = "%s"
-        lead = "%s"
-        keys = [%s]
-        """
+    version = 2
+    ring = "%s"
+    lead = "%s"
+    keys = [%s]
+    """
         .formatted(
             ring.name(),
             devices.get(0),

@@ -216,13 +216,12 @@ public final class RecordDelivery {
       }
       deadline.pause(POLL);
     }
-    awaited.forEach(
-        (key, devices) ->
-            session
-                .listener()
-                .progress(
-                    "key %s could still sign without this change, because %s have not confirmed it: start or upgrade them, or revoke those that are gone, then repeat this command"
-                        .formatted(key, String.join(", ", devices))));
+    awaited.forEach((key, devices) ->
+        session
+            .listener()
+            .progress(
+                "key %s could still sign without this change, because %s have not confirmed it: start or upgrade them, or revoke those that are gone, then repeat this command"
+                    .formatted(key, String.join(", ", devices))));
     if (awaited.isEmpty()) {
       withdrawals.confirmed(session.ring());
     }

@@ -128,9 +128,8 @@ public final class RecordReaders {
   boolean hasDeviceBelow(RingRecord record, int version) throws InterruptedException {
     Map<String, Integer> reported = announcements.fetch();
     return nodes(record).stream()
-        .anyMatch(
-            node ->
-                role(node) == Role.DEVICE && reported.getOrDefault(node.name(), version) < version);
+        .anyMatch(node ->
+            role(node) == Role.DEVICE && reported.getOrDefault(node.name(), version) < version);
   }
 
   /**
@@ -144,13 +143,12 @@ public final class RecordReaders {
     List<String> older = new ArrayList<>();
     List<String> unknown = new ArrayList<>();
     survey(record)
-        .forEach(
-            (name, reader) -> {
-              if (reader.version() < version) {
-                boolean known = reader.version() != UNKNOWN && !reader.source().equals("confirmed");
-                (known ? older : unknown).add(name);
-              }
-            });
+        .forEach((name, reader) -> {
+          if (reader.version() < version) {
+            boolean known = reader.version() != UNKNOWN && !reader.source().equals("confirmed");
+            (known ? older : unknown).add(name);
+          }
+        });
     if (older.isEmpty() && unknown.isEmpty()) {
       return;
     }

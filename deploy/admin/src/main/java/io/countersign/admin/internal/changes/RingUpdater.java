@@ -239,46 +239,45 @@ public final class RingUpdater implements AutoCloseable {
    */
   public ChangeResult apply(Change change, List<String> warnings, String done)
       throws IOException, InterruptedException {
-    return run(
-        () -> {
-          Optional<Configuration> wanted = wanted(change);
-          boolean withdraws;
-          if (wanted.isEmpty() || (!format.upgrades() && drafts.isFinished(ring(), wanted.get()))) {
-            whenSigned.run();
-            Optional<Long> finished = drafts.finished(ring());
-            if (finished.isPresent()) {
-              behind = delivery.awaitApplied(); // The coordinator may only just have applied it.
-            }
-            progress(
-                finished.isPresent() && drafts.includes(ring(), configurationAt(finished.get()))
-                    ? active(finished.get(), done)
-                    : "nothing needed changing, because record %s of ring %s already has this: %s"
-                        .formatted(ring().sequence(), ring().name(), done));
-            renewLocksOfFinished();
-            withdraws = delivery.hasUnconfirmedWithdrawal();
-          } else {
-            Configuration before = ring().configuration();
-            proposal.signAndSubmit(
-                wanted.get(),
-                withSideEffects(warnings, wanted.get()),
-                losing,
-                shortened,
-                this::confirm);
-            whenSigned.run();
-            behind = delivery.awaitApplied();
-            progress(active(ring().sequence(), done));
-            renewLocks(before);
-            withdraws = Withdrawals.since(before, ring());
-          }
-          if (withdraws && !delivery.awaitStatements()) {
-            endWith(Outcome.PENDING);
-          }
-          drafts.forgetFinished(ring());
-          signatures.forgetObtained();
-          Configuration active = ring().configuration();
-          whenActive.run();
-          renewLocks(active); // The commit of a resharing can change cards too.
-        });
+    return run(() -> {
+      Optional<Configuration> wanted = wanted(change);
+      boolean withdraws;
+      if (wanted.isEmpty() || (!format.upgrades() && drafts.isFinished(ring(), wanted.get()))) {
+        whenSigned.run();
+        Optional<Long> finished = drafts.finished(ring());
+        if (finished.isPresent()) {
+          behind = delivery.awaitApplied(); // The coordinator may only just have applied it.
+        }
+        progress(
+            finished.isPresent() && drafts.includes(ring(), configurationAt(finished.get()))
+                ? active(finished.get(), done)
+                : "nothing needed changing, because record %s of ring %s already has this: %s"
+                    .formatted(ring().sequence(), ring().name(), done));
+        renewLocksOfFinished();
+        withdraws = delivery.hasUnconfirmedWithdrawal();
+      } else {
+        Configuration before = ring().configuration();
+        proposal.signAndSubmit(
+            wanted.get(),
+            withSideEffects(warnings, wanted.get()),
+            losing,
+            shortened,
+            this::confirm);
+        whenSigned.run();
+        behind = delivery.awaitApplied();
+        progress(active(ring().sequence(), done));
+        renewLocks(before);
+        withdraws = Withdrawals.since(before, ring());
+      }
+      if (withdraws && !delivery.awaitStatements()) {
+        endWith(Outcome.PENDING);
+      }
+      drafts.forgetFinished(ring());
+      signatures.forgetObtained();
+      Configuration active = ring().configuration();
+      whenActive.run();
+      renewLocks(active); // The commit of a resharing can change cards too.
+    });
   }
 
   /** Returns what ends the requesters of revoked people. {@link #apply} uses it for each change. */
@@ -358,29 +357,28 @@ public final class RingUpdater implements AutoCloseable {
 
   /** Has the record approved again, and signed, that devices are bound to. */
   public ChangeResult finishPromised() throws IOException, InterruptedException {
-    return run(
-        () -> {
-          Optional<RecordDelivery.Promised> promised = delivery.promised();
-          if (promised.isEmpty()) {
-            progress(
-                "ring %s is at record %d, and no running device is bound to another"
-                    .formatted(ring().name(), ring().sequence()));
-            return;
-          }
-          byte[] document = promised.get().document().toByteArray();
-          Configuration before = ring().configuration();
-          Configuration after = AdminDocument.proposedConfiguration(document, ring());
-          confirm(ChangeSummary.lines(proposal.losses(after, losing), before, after, shortened));
-          long sequence = ring().sequence() + 1;
-          proposal.signAndSubmitPromised(promised.get(), clock);
-          behind = delivery.awaitApplied();
-          progress("record %d of ring %s is active".formatted(sequence, ring().name()));
-          if (!delivery.awaitStatements()) {
-            endWith(Outcome.PENDING);
-          }
-          signatures.forgetObtained();
-          renewLocks(before);
-        });
+    return run(() -> {
+      Optional<RecordDelivery.Promised> promised = delivery.promised();
+      if (promised.isEmpty()) {
+        progress(
+            "ring %s is at record %d, and no running device is bound to another"
+                .formatted(ring().name(), ring().sequence()));
+        return;
+      }
+      byte[] document = promised.get().document().toByteArray();
+      Configuration before = ring().configuration();
+      Configuration after = AdminDocument.proposedConfiguration(document, ring());
+      confirm(ChangeSummary.lines(proposal.losses(after, losing), before, after, shortened));
+      long sequence = ring().sequence() + 1;
+      proposal.signAndSubmitPromised(promised.get(), clock);
+      behind = delivery.awaitApplied();
+      progress("record %d of ring %s is active".formatted(sequence, ring().name()));
+      if (!delivery.awaitStatements()) {
+        endWith(Outcome.PENDING);
+      }
+      signatures.forgetObtained();
+      renewLocks(before);
+    });
   }
 
   @Override

@@ -90,14 +90,12 @@ public record RingUpgrade(Optional<String> operator, boolean bindsKeys) {
     return ring.policy()
         .requester(SafeDefaults.OPERATOR)
         .filter(rights -> ring.policy().person(person).isPresent())
-        .map(
-            rights ->
-                new AccessPolicy.Requester(rights.name(), person, rights.keys(), rights.oidc()))
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    AdminException.Reason.LOCAL,
-                    "--operator takes one of the ring's people, and needs a requester named operator: see 'countersign member list'"));
+        .map(rights ->
+            new AccessPolicy.Requester(rights.name(), person, rights.keys(), rights.oidc()))
+        .orElseThrow(() ->
+            new AdminException(
+                AdminException.Reason.LOCAL,
+                "--operator takes one of the ring's people, and needs a requester named operator: see 'countersign member list'"));
   }
 
   private static AccessPolicy.Requester bound(Ring ring, AccessPolicy.Requester jobs) {

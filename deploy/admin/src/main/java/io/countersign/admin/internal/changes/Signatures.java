@@ -112,9 +112,8 @@ public final class Signatures {
     Map<String, Integer> versions = session.api().formatVersions();
     return !versions.isEmpty()
         && versions.entrySet().stream()
-            .allMatch(
-                node ->
-                    node.getValue() >= Remarks.READERS || session.ring().revokes(node.getKey()));
+            .allMatch(node ->
+                node.getValue() >= Remarks.READERS || session.ring().revokes(node.getKey()));
   }
 
   LaterSteps laterSteps() {

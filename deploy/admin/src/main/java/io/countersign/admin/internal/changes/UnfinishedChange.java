@@ -100,10 +100,9 @@ public record UnfinishedChange(
   private boolean isApproved(ApiClient api) throws InterruptedException {
     if (record > 0) {
       return api.record(record)
-          .map(
-              jws ->
-                  jws.substring(0, Math.max(0, jws.lastIndexOf('.')))
-                      .getBytes(StandardCharsets.US_ASCII))
+          .map(jws ->
+              jws.substring(0, Math.max(0, jws.lastIndexOf('.')))
+                  .getBytes(StandardCharsets.US_ASCII))
           .filter(signed -> Octets.of(signed).sha256().hex().equals(awaited))
           .isPresent();
     }
@@ -144,10 +143,9 @@ public record UnfinishedChange(
       return command.subject().startsWith("backup");
     }
     return joining.stream()
-        .anyMatch(
-            party ->
-                finding.subject().endsWith(" " + party)
-                    && !finding.subject().startsWith("key ")
-                    && !folder.nodeNames().contains(party));
+        .anyMatch(party ->
+            finding.subject().endsWith(" " + party)
+                && !finding.subject().startsWith("key ")
+                && !folder.nodeNames().contains(party));
   }
 }

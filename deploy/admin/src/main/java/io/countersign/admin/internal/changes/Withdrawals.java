@@ -54,12 +54,11 @@ final class Withdrawals {
   private static boolean hasEnded(RingRecord.AgentEntry was, Ring ring) {
     return !was.revoked()
         && ring.record().agents().stream()
-            .noneMatch(
-                is ->
-                    is.name().equals(was.name())
-                        && !is.revoked()
-                        && is.userKey().equals(was.userKey())
-                        && is.notAfter() >= was.notAfter());
+            .noneMatch(is ->
+                is.name().equals(was.name())
+                    && !is.revoked()
+                    && is.userKey().equals(was.userKey())
+                    && is.notAfter() >= was.notAfter());
   }
 
   private static boolean isInUse(Ring.KeySet key, Configuration content) {
@@ -68,9 +67,8 @@ final class Withdrawals {
 
   private static boolean hasLostPurposes(KeyRecord was, Ring ring) {
     return ring.key(was.name())
-        .filter(
-            is ->
-                !is.deleted() && is.record().purposes().names().containsAll(was.purposes().names()))
+        .filter(is ->
+            !is.deleted() && is.record().purposes().names().containsAll(was.purposes().names()))
         .isEmpty();
   }
 

@@ -99,15 +99,11 @@ public final class EvidenceIndex {
 
   private synchronized Map<String, List<String>> bySignature() {
     if (bySignature.isEmpty()) {
-      paths.forEach(
-          path ->
-              release
-                  .signatureSha256(path)
-                  .ifPresent(
-                      digest ->
-                          bySignature
-                              .computeIfAbsent(digest, first -> new ArrayList<>())
-                              .add(path)));
+      paths.forEach(path ->
+          release
+              .signatureSha256(path)
+              .ifPresent(digest ->
+                  bySignature.computeIfAbsent(digest, first -> new ArrayList<>()).add(path)));
     }
     return bySignature;
   }

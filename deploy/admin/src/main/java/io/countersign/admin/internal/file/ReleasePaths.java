@@ -85,9 +85,8 @@ public final class ReleasePaths {
           Files.exists(given)
               ? given
               : children(found).getOrDefault(name(wanted), List.of()).stream()
-                  .filter(
-                      child ->
-                          SignedPath.composed(String.valueOf(child.getFileName())).equals(wanted))
+                  .filter(child ->
+                      SignedPath.composed(String.valueOf(child.getFileName())).equals(wanted))
                   .findFirst()
                   .orElse(given);
     }

@@ -63,12 +63,11 @@ public final class ConfigFile {
     Map<String, String> all = new LinkedHashMap<>();
     ConfigFactory.parseString(document.render())
         .getConfigList(path)
-        .forEach(
-            one ->
-                all.merge(
-                    one.getString(key),
-                    one.root().render(ConfigRenderOptions.concise()),
-                    (a, b) -> a + ", " + b));
+        .forEach(one ->
+            all.merge(
+                one.getString(key),
+                one.root().render(ConfigRenderOptions.concise()),
+                (a, b) -> a + ", " + b));
     return all;
   }
 

@@ -56,13 +56,12 @@ public record ConsoleSettings(
     if (!listen.isEmpty()) {
       JoinRequest.endpoint(listen);
     }
-    api.forEach(
-        (name, address) -> {
-          if (ring.inForce(Role.COORDINATOR).stream().noneMatch(one -> one.name().equals(name))) {
-            throw mistake("--console-api: the ring has no coordinator " + Name.printable(name));
-          }
-          JoinRequest.endpoint(address);
-        });
+    api.forEach((name, address) -> {
+      if (ring.inForce(Role.COORDINATOR).stream().noneMatch(one -> one.name().equals(name))) {
+        throw mistake("--console-api: the ring has no coordinator " + Name.printable(name));
+      }
+      JoinRequest.endpoint(address);
+    });
     if (certificate != null && key != null) {
       checkFiles(certificate, key);
     } else if (certificate != null || key != null) {
@@ -104,11 +103,9 @@ public record ConsoleSettings(
       config.set(
           "console.api",
           coordinators(config).entrySet().stream()
-              .map(
-                  one ->
-                      "{ coordinator = \"%s\", %s }"
-                          .formatted(
-                              one.getKey(), ConfigFile.fields(Endpoint.parse(one.getValue()))))
+              .map(one ->
+                  "{ coordinator = \"%s\", %s }"
+                      .formatted(one.getKey(), ConfigFile.fields(Endpoint.parse(one.getValue()))))
               .toList());
     }
     if (certificate != null && key != null) {

@@ -33,11 +33,10 @@ public enum CoordinatorStore {
   public static CoordinatorStore here(RingFolder folder, Ring ring, Listener listener) {
     return RingHome.nodes(folder, listener).stream()
         .filter(node -> !ring.revokes(node.node()))
-        .flatMap(
-            node ->
-                node.part() instanceof NodeConfig.CoordinatorPart part
-                    ? Stream.of(part)
-                    : Stream.empty())
+        .flatMap(node ->
+            node.part() instanceof NodeConfig.CoordinatorPart part
+                ? Stream.of(part)
+                : Stream.empty())
         .map(part -> part.database().isPresent() ? DATABASE : JOURNAL)
         .max(Comparator.naturalOrder())
         .orElse(UNKNOWN);

@@ -58,11 +58,10 @@ record DatabaseExit(RingHome here, String name, NodeConfig.CoordinatorPart coord
     ConfigFile config = new ConfigFile(here.node(name).config());
     config.remove("coordinator.database");
     nonDefaultPeers(ring)
-        .forEach(
-            (peer, api) ->
-                config.set(
-                    ConfigUtil.joinPath("coordinator", "peers", peer),
-                    ConfigUtil.quoteString(api.toString())));
+        .forEach((peer, api) ->
+            config.set(
+                ConfigUtil.joinPath("coordinator", "peers", peer),
+                ConfigUtil.quoteString(api.toString())));
     config.save();
   }
 

@@ -101,10 +101,9 @@ public record MachineOffer(int v, String site, List<String> enrolments) {
     return RingSites.approvers(ring, site)
         .filter(node -> !ring.revokes(site))
         .flatMap(ring::party)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "it has no site '" + Name.printable(site) + "' with an approvers' node"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "it has no site '" + Name.printable(site) + "' with an approvers' node"));
   }
 
   public List<EnrolmentFile> cards() {

@@ -71,12 +71,11 @@ public record NodeEditor(RingHome here, String name) {
             .filter(one -> one.serial().equals(serial))
             .map(Ring.Agent::name)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        Reason.LOCAL,
-                        "record %s registers no machine with this card at %s: run 'countersign member add FILE.enrol --node %s' first, and let this node get that record"
-                            .formatted(ring.sequence(), name, name)));
+            .orElseThrow(() ->
+                new AdminException(
+                    Reason.LOCAL,
+                    "record %s registers no machine with this card at %s: run 'countersign member add FILE.enrol --node %s' first, and let this node get that record"
+                        .formatted(ring.sequence(), name, name)));
     String stem = "keys/" + agent + "-" + serial.substring(0, 8);
     PrivateFiles.folder(file.folder().resolve("keys"));
     NodeSettings.copySecret(cardFile, file.folder().resolve(stem + ".card"));

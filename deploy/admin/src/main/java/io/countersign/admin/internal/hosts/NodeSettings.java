@@ -94,13 +94,12 @@ public record NodeSettings(
       JoinRequest.endpoint(heldKeys);
     }
     console.check(ring);
-    targets.forEach(
-        (device, address) -> {
-          require(
-              ring.guard(device).isPresent(),
-              "--target: '" + Name.printable(device) + "' is not a device with a guard");
-          JoinRequest.endpoint(address);
-        });
+    targets.forEach((device, address) -> {
+      require(
+          ring.guard(device).isPresent(),
+          "--target: '" + Name.printable(device) + "' is not a device with a guard");
+      JoinRequest.endpoint(address);
+    });
     require(
         url.isEmpty() == (password == null) && (url.isEmpty() || url.startsWith(Database.SCHEME)),
         DATABASE_OPTIONS);
@@ -177,12 +176,11 @@ public record NodeSettings(
   /** Adds or replaces a heartbeat source's targets, given as addresses by device. */
   public static void putTargets(ConfigFile config, Map<String, String> targets) {
     Map<String, String> all = config.objects("heartbeat.targets", "device");
-    targets.forEach(
-        (device, address) ->
-            all.put(
-                device,
-                "{ device = \"%s\", %s }"
-                    .formatted(device, ConfigFile.fields(Endpoint.parse(address)))));
+    targets.forEach((device, address) ->
+        all.put(
+            device,
+            "{ device = \"%s\", %s }"
+                .formatted(device, ConfigFile.fields(Endpoint.parse(address)))));
     config.set("heartbeat.targets", List.copyOf(all.values()));
   }
 

@@ -70,10 +70,8 @@ public record RingHome(Path home, String ring, Listener listener) {
         .filter(name -> rings.size() == 1)
         .filter(
             name -> RingFolder.of(home, name).hasRequester() || RingFolder.of(home, name).exists())
-        .filter(
-            name ->
-                RingFolder.of(home, name).nodeNames().isEmpty()
-                    || isLaptop(RingFolder.of(home, name)))
+        .filter(name ->
+            RingFolder.of(home, name).nodeNames().isEmpty() || isLaptop(RingFolder.of(home, name)))
         .findFirst();
   }
 
@@ -158,11 +156,10 @@ public record RingHome(Path home, String ring, Listener listener) {
   public static boolean isLaptop(RingFolder folder) {
     return folder.hasRequester()
         && RequesterFiles.name(folder)
-            .filter(
-                name ->
-                    folder.nodeNames().stream()
-                        .map(Laptop::new)
-                        .anyMatch(one -> one.hasValidName() && one.requester().equals(name)))
+            .filter(name ->
+                folder.nodeNames().stream()
+                    .map(Laptop::new)
+                    .anyMatch(one -> one.hasValidName() && one.requester().equals(name)))
             .isPresent();
   }
 }

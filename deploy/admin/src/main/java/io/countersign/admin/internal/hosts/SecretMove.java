@@ -190,10 +190,9 @@ public final class SecretMove {
     try (Stream<Path> all = Files.walk(directory, 2)) {
       // Closing a lock's file would release the lock.
       for (Path file :
-          all.filter(
-                  one ->
-                      Files.isRegularFile(one, LinkOption.NOFOLLOW_LINKS)
-                          && !one.toString().matches(".*\\.(new|lock)"))
+          all.filter(one ->
+                  Files.isRegularFile(one, LinkOption.NOFOLLOW_LINKS)
+                      && !one.toString().matches(".*\\.(new|lock)"))
               .toList()) {
         if (ProtectedFiles.isSecret(directory.relativize(file).toString())
             || (isGoverned(file) && ProtectedFiles.isEncrypted(file))) {

@@ -44,12 +44,11 @@ public record LicenceKeys(String name) {
   /** Returns a trust file with these keys, for the named products or else for all. */
   public Trust trust(Session session, List<String> products) {
     String ring = session.ring().name();
-    return Terms.checked(
-        () ->
-            new Trust(
-                all(session).stream()
-                    .map(one -> new Trust.Issuer(one.publicKey(), ring, products))
-                    .toList(),
-                List.of()));
+    return Terms.checked(() ->
+        new Trust(
+            all(session).stream()
+                .map(one -> new Trust.Issuer(one.publicKey(), ring, products))
+                .toList(),
+            List.of()));
   }
 }

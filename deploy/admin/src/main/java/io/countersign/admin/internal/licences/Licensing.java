@@ -66,18 +66,16 @@ public record Licensing(Session session, Ring.KeySet signer, String until) {
         !target.isForced()
             && target
                 .content()
-                .filter(
-                    head ->
-                        new String(head.toByteArray(), StandardCharsets.ISO_8859_1).contains(jws))
+                .filter(head ->
+                    new String(head.toByteArray(), StandardCharsets.ISO_8859_1).contains(jws))
                 .isPresent();
     if (!writtenBefore) {
-      target.writeStaged(
-          staged -> {
-            try (InputStream in = Files.newInputStream(input);
-                OutputStream out = Files.newOutputStream(staged)) {
-              Bundle.write(jws, in, out);
-            }
-          });
+      target.writeStaged(staged -> {
+        try (InputStream in = Files.newInputStream(input);
+            OutputStream out = Files.newOutputStream(staged)) {
+          Bundle.write(jws, in, out);
+        }
+      });
     }
   }
 }

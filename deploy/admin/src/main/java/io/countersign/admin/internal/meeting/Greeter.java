@@ -144,12 +144,11 @@ final class Greeter implements AutoCloseable {
     received
         .greeting()
         .visits()
-        .forEach(
-            (laptop, visit) -> {
-              if (laptops.contains(laptop)) {
-                attendance.note(laptop, visit);
-              }
-            });
+        .forEach((laptop, visit) -> {
+          if (laptops.contains(laptop)) {
+            attendance.note(laptop, visit);
+          }
+        });
     Stream.concat(Stream.of(received.address()), received.greeting().addresses().stream())
         .flatMap(text -> literal(text).stream())
         .filter(address -> !address.isLoopbackAddress())

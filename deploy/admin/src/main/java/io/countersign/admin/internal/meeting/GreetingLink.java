@@ -179,11 +179,10 @@ final class GreetingLink {
     try {
       PublicKey shown = session.getPeerCertificates()[0].getPublicKey();
       return Laptop.in(ring).stream()
-          .filter(
-              laptop ->
-                  ring.party(laptop.requester())
-                      .filter(party -> !party.revoked() && party.tls().getPublicKey().equals(shown))
-                      .isPresent())
+          .filter(laptop ->
+              ring.party(laptop.requester())
+                  .filter(party -> !party.revoked() && party.tls().getPublicKey().equals(shown))
+                  .isPresent())
           .findFirst();
     } catch (SSLPeerUnverifiedException noCertificate) {
       return Optional.empty();

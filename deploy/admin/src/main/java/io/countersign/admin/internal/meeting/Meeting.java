@@ -103,12 +103,11 @@ public final class Meeting {
 
   private static InetAddress address(String typed) {
     return Greeter.literal(typed.strip().replaceAll("^\\[(.*)]$", "$1"))
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    Reason.LOCAL,
-                    "'%s' is no IP address: give the one that another laptop's command has printed, without a port"
-                        .formatted(Name.printable(typed))));
+        .orElseThrow(() ->
+            new AdminException(
+                Reason.LOCAL,
+                "'%s' is no IP address: give the one that another laptop's command has printed, without a port"
+                    .formatted(Name.printable(typed))));
   }
 
   private void run(List<InetAddress> others) throws IOException, InterruptedException {
@@ -188,11 +187,10 @@ public final class Meeting {
         }
       }
       if (room.present().isEmpty()) {
-        typed.forEach(
-            address ->
-                greeter
-                    .failureOf(address)
-                    .ifPresent(cause -> notices.add(address.getHostAddress() + ": " + cause)));
+        typed.forEach(address ->
+            greeter
+                .failureOf(address)
+                .ifPresent(cause -> notices.add(address.getHostAddress() + ": " + cause)));
       }
       round(notices);
     }
@@ -202,20 +200,17 @@ public final class Meeting {
   private Supervision startNodes() throws IOException {
     Supervision supervision =
         Supervision.take(folder, new JavaCommand(/* endWithParent= */ true), this::passOn)
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        Reason.LOCAL,
-                        "this laptop's nodes run already: run 'countersign down' first"));
+            .orElseThrow(() ->
+                new AdminException(
+                    Reason.LOCAL, "this laptop's nodes run already: run 'countersign down' first"));
     Runtime.getRuntime().addShutdownHook(new Thread(own::deleteHosts, "end-meeting"));
     // This call also stops the nodes when the process is interrupted, and returns only then.
     DaemonThreads.start(
         "supervision",
-        new FutureTask<>(
-            () -> {
-              supervision.untilEnded();
-              return true;
-            }));
+        new FutureTask<>(() -> {
+          supervision.untilEnded();
+          return true;
+        }));
     return supervision;
   }
 
@@ -258,15 +253,13 @@ public final class Meeting {
     }
     boolean isOwnDown =
         status.devices().stream()
-            .anyMatch(
-                device ->
-                    device.name().equals(own.laptop().name()) && device.state().equals("down"));
+            .anyMatch(device ->
+                device.name().equals(own.laptop().name()) && device.state().equals("down"));
     boolean canSign =
         status.keys().stream()
-            .allMatch(
-                key ->
-                    key.usable() >= key.threshold()
-                        || !Names.activeKeys(session.ring()).contains(key.name()));
+            .allMatch(key ->
+                key.usable() >= key.threshold()
+                    || !Names.activeKeys(session.ring()).contains(key.name()));
     return canSign && !isOwnDown
         ? Optional.empty()
         : Optional.of("a device is not up. Run 'countersign status'");

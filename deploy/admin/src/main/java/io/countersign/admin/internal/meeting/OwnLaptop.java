@@ -50,12 +50,11 @@ final class OwnLaptop {
         Laptop.in(session.ring()).stream()
             .filter(one -> one.requester().equals(session.config().requester()))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        Reason.LOCAL,
-                        "this machine is no laptop of ring %s. Only a ring from 'countersign ring init --holders' has meetings: name it with --ring"
-                            .formatted(session.ring().name())));
+            .orElseThrow(() ->
+                new AdminException(
+                    Reason.LOCAL,
+                    "this machine is no laptop of ring %s. Only a ring from 'countersign ring init --holders' has meetings: name it with --ring"
+                        .formatted(session.ring().name())));
   }
 
   Laptop laptop() {

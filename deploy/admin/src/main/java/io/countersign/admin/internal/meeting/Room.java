@@ -125,10 +125,9 @@ final class Room {
       }
     }
     return differing.stream()
-        .map(
-            guest ->
-                "the clock of %s is %s this laptop's, so it does not count: set the one that is wrong"
-                    .formatted(guest.laptop().name(), difference(guest.ahead())))
+        .map(guest ->
+            "the clock of %s is %s this laptop's, so it does not count: set the one that is wrong"
+                .formatted(guest.laptop().name(), difference(guest.ahead())))
         .toList();
   }
 

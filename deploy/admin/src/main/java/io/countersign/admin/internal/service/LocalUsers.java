@@ -26,12 +26,11 @@ public record LocalUsers(Path file) {
         .block("logon", LogonConfig::read)
         .usersFile()
         .map(LocalUsers::new)
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    Reason.LOCAL,
-                    "this service has no local users: set service.logon.local.users-file in "
-                        + config));
+        .orElseThrow(() ->
+            new AdminException(
+                Reason.LOCAL,
+                "this service has no local users: set service.logon.local.users-file in "
+                    + config));
   }
 
   public static String logonName(String name) {
@@ -70,9 +69,8 @@ public record LocalUsers(Path file) {
   public List<User> list() throws IOException {
     List<User> users = new ArrayList<>();
     UserFile.read(file)
-        .forEach(
-            (name, user) ->
-                users.add(new User(PREFIX + name, user.groups().stream().sorted().toList())));
+        .forEach((name, user) ->
+            users.add(new User(PREFIX + name, user.groups().stream().sorted().toList())));
     return users;
   }
 }

@@ -143,12 +143,11 @@ public final class OperatorClient {
   /** Lists the keys with these attributes. A service of release 0.2.0 can only list all. */
   public Calls.Keys keys(Map<String, String> attributes) throws InterruptedException {
     StringJoiner query = new StringJoiner("&", "find-keys?", "").setEmptyValue("keys");
-    attributes.forEach(
-        (name, value) ->
-            query.add(
-                URLEncoder.encode(name, StandardCharsets.UTF_8)
-                    + "="
-                    + URLEncoder.encode(value, StandardCharsets.UTF_8)));
+    attributes.forEach((name, value) ->
+        query.add(
+            URLEncoder.encode(name, StandardCharsets.UTF_8)
+                + "="
+                + URLEncoder.encode(value, StandardCharsets.UTF_8)));
     return get(query.toString(), Calls.Keys.class);
   }
 }

@@ -87,9 +87,8 @@ public final class Publisher {
   private static Path ownMirror(OperatorClient service) {
     return service
         .folder()
-        .orElseThrow(
-            () ->
-                Names.mistake("the service is not on this machine: name a directory with --mirror"))
+        .orElseThrow(() ->
+            Names.mistake("the service is not on this machine: name a directory with --mirror"))
         .resolve("mirror");
   }
 

@@ -95,20 +95,18 @@ final class CiJob implements JobTokens {
 
   private CoordinatorConnection signing(CoordinatorConnection link, String requester) {
     String coordinator = link.coordinator();
-    return link.signing(
-        request -> {
-          URI uri = request.uri();
-          String target =
-              uri.getRawPath() + (uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery());
-          return new JobCall(
-                  JobCall.VERSION,
-                  coordinator,
-                  requester,
-                  request.method(),
-                  target,
-                  Instant.now().getEpochSecond())
-              .sign(credential(), key::sign);
-        });
+    return link.signing(request -> {
+      URI uri = request.uri();
+      String target = uri.getRawPath() + (uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery());
+      return new JobCall(
+              JobCall.VERSION,
+              coordinator,
+              requester,
+              request.method(),
+              target,
+              Instant.now().getEpochSecond())
+          .sign(credential(), key::sign);
+    });
   }
 
   private static List<String> moduli(List<CoordinatorConnection> links)

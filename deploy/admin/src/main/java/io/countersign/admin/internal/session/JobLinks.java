@@ -44,11 +44,10 @@ final class JobLinks {
   /** Returns connections to the coordinators of the verified records, or else of the file. */
   List<CoordinatorConnection> current() {
     return verified
-        .map(
-            ring ->
-                CoordinatorAddresses.of(ring, file).current().stream()
-                    .map(one -> byRing(ring, one.name(), one.api().toString()))
-                    .toList())
+        .map(ring ->
+            CoordinatorAddresses.of(ring, file).current().stream()
+                .map(one -> byRing(ring, one.name(), one.api().toString()))
+                .toList())
         .orElseGet(this::byFile);
   }
 

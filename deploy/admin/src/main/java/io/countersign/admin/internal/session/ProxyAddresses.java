@@ -38,9 +38,8 @@ public final class ProxyAddresses {
     int equals = typed.indexOf('=');
     List<Coordinator> matching =
         all.stream()
-            .filter(
-                coordinator ->
-                    equals < 0 || coordinator.name().equals(typed.substring(0, equals).strip()))
+            .filter(coordinator ->
+                equals < 0 || coordinator.name().equals(typed.substring(0, equals).strip()))
             .toList();
     if (matching.size() != 1) {
       throw new AdminException(

@@ -81,13 +81,12 @@ public final class RequestIds {
       }
       id =
           unique(prefix, list.get())
-              .orElseThrow(
-                  () ->
-                      new AdminException(
-                          Reason.REMOTE,
-                          "no request of yours has an id that starts with "
-                              + prefix
-                              + ": see countersign status or inbox, or give the whole id"));
+              .orElseThrow(() ->
+                  new AdminException(
+                      Reason.REMOTE,
+                      "no request of yours has an id that starts with "
+                          + prefix
+                          + ": see countersign status or inbox, or give the whole id"));
     }
     if (id.length() != DIGITS || !id.startsWith(prefix) || !id.matches("[0-9a-f]+")) {
       throw new AdminException(

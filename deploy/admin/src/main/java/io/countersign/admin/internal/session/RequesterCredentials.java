@@ -37,10 +37,9 @@ public record RequesterCredentials(ClientConfig config, NodeKeys keys, Clock clo
         new Coordinators(
             new AnnouncedMove(config.folder())
                 .addTo(addresses().current()).stream()
-                    .map(
-                        one ->
-                            new CoordinatorConnection(
-                                one.name(), one.api().toString(), ring(), keys.tls(), files, clock))
+                    .map(one ->
+                        new CoordinatorConnection(
+                            one.name(), one.api().toString(), ring(), keys.tls(), files, clock))
                     .toList()));
   }
 

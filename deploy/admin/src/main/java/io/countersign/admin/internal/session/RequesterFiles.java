@@ -223,11 +223,10 @@ public final class RequesterFiles {
             .filter(one -> !Files.isExecutable(one))
             .findFirst()
             .map(Stream::of)
-            .orElseGet(
-                () ->
-                    Stream.concat(
-                        Stream.of(folder.clientConfig()).filter(one -> !Files.isReadable(one)),
-                        SECRETS.stream().map(keys::resolve)));
+            .orElseGet(() ->
+                Stream.concat(
+                    Stream.of(folder.clientConfig()).filter(one -> !Files.isReadable(one)),
+                    SECRETS.stream().map(keys::resolve)));
     List<Step> steps = suspects.flatMap(one -> AccessRepair.of(one).stream()).toList();
     return steps.isEmpty() ? Optional.empty() : fault(name(folder), text, steps);
   }

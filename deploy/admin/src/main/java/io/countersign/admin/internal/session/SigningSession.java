@@ -48,16 +48,15 @@ public interface SigningSession extends AutoCloseable {
   default Ring.KeySet key(String name) {
     return ring()
         .key(name)
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    Reason.LOCAL,
-                    "ring "
-                        + ring().name()
-                        + " has no key '"
-                        + name
-                        + "'; it has "
-                        + ring().keys().stream().map(Ring.KeySet::name).toList()));
+        .orElseThrow(() ->
+            new AdminException(
+                Reason.LOCAL,
+                "ring "
+                    + ring().name()
+                    + " has no key '"
+                    + name
+                    + "'; it has "
+                    + ring().keys().stream().map(Ring.KeySet::name).toList()));
   }
 
   /** Returns the key to sign with if none is named: main, or else the only document key. */

@@ -97,11 +97,10 @@ public record CiLookup(Listener listener) {
     return Stream.of(CiSystem.values())
         .filter(system -> system.label().equalsIgnoreCase(typed.strip()))
         .findAny()
-        .orElseThrow(
-            () ->
-                mistake(
-                    "there is no CI system '%s': name github or gitlab"
-                        .formatted(Name.printable(typed))));
+        .orElseThrow(() ->
+            mistake(
+                "there is no CI system '%s': name github or gitlab"
+                    .formatted(Name.printable(typed))));
   }
 
   /**
@@ -153,10 +152,9 @@ public record CiLookup(Listener listener) {
   public void check(Ci ci) throws InterruptedException {
     Repository repository = Repository.parse(ci.repository());
     issuerProblem(ci.issuer())
-        .ifPresent(
-            problem -> {
-              throw mistake(problem + ". Correct setup.ci.issuer in the ring file");
-            });
+        .ifPresent(problem -> {
+          throw mistake(problem + ". Correct setup.ci.issuer in the ring file");
+        });
     List<Answer> answers = askApis(repository);
     Answer answer = mostTelling(answersOf(ci.system(), repository, answers)).get(0);
     requireNoOtherSystem(repository, answer, answers, "correct setup.ci.system in the ring file");
@@ -250,11 +248,10 @@ public record CiLookup(Listener listener) {
     if (id == null) {
       String cause = repository + " " + answer.problem();
       return ask.apply(cause + ". Its numeric id: ")
-          .orElseThrow(
-              () ->
-                  mistake(
-                      "%s: check its address, and give --repository-id. %s"
-                          .formatted(cause, whereIdIs(answer.api()))));
+          .orElseThrow(() ->
+              mistake(
+                  "%s: check its address, and give --repository-id. %s"
+                      .formatted(cause, whereIdIs(answer.api()))));
     }
     String owner = repository.toString().replaceFirst("[^/]+$", "");
     Optional<String> otherOwner =

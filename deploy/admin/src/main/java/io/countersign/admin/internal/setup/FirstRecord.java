@@ -71,11 +71,10 @@ record FirstRecord(SetupBlock setup, List<AccessPolicy> earlier) {
       SetupBlock.Ci ci = setup.ci().orElseThrow();
       ciIdentity(ring)
           .filter(old -> !acceptsRepository(old, ci))
-          .ifPresent(
-              old ->
-                  listener.progress(
-                      "requester %s accepts %s until this change is approved: it gets the id %s in their place"
-                          .formatted(CI_REQUESTER, describeJobs(old), ci.id())));
+          .ifPresent(old ->
+              listener.progress(
+                  "requester %s accepts %s until this change is approved: it gets the id %s in their place"
+                      .formatted(CI_REQUESTER, describeJobs(old), ci.id())));
       new CiLookup(listener).check(ci);
     }
     if (neverBackedUp(ring).isEmpty()) {
@@ -90,11 +89,10 @@ record FirstRecord(SetupBlock setup, List<AccessPolicy> earlier) {
     List<String> lines = new ArrayList<>();
     Optional<OidcIdentity> ciRequester = ciIdentity(ring);
     if (setup.ci().isEmpty()) {
-      ciRequester.ifPresent(
-          old ->
-              lines.add(
-                  "the set-up names no repository, but requester %s still accepts %s. To end that: countersign member revoke %1$s"
-                      .formatted(CI_REQUESTER, describeJobs(old))));
+      ciRequester.ifPresent(old ->
+          lines.add(
+              "the set-up names no repository, but requester %s still accepts %s. To end that: countersign member revoke %1$s"
+                  .formatted(CI_REQUESTER, describeJobs(old))));
     } else if (ciRequester.isEmpty()) {
       lines.add(
           "%s is revoked or is no CI requester, so the repository's jobs cannot ask: see docs/reference/ci-jobs.md"
@@ -279,19 +277,17 @@ record FirstRecord(SetupBlock setup, List<AccessPolicy> earlier) {
     Set<String> wanted = new TreeSet<>();
     setup
         .custodians()
-        .forEach(
-            custodian ->
-                wanted.add(
-                    Name.isValid(custodian)
-                        ? custodian
-                        : SetupBlock.card(custodian, ring.policy()).name()));
+        .forEach(custodian ->
+            wanted.add(
+                Name.isValid(custodian)
+                    ? custodian
+                    : SetupBlock.card(custodian, ring.policy()).name()));
     List<Set<String>> approved =
         history(ring)
             .flatMap(policy -> policy.custody().copies().stream())
             .filter(RenewingBackups::renews)
-            .<Set<String>>map(
-                copy ->
-                    new TreeSet<>(copy.custodians().stream().map(Custody.Custodian::name).toList()))
+            .<Set<String>>map(copy ->
+                new TreeSet<>(copy.custodians().stream().map(Custody.Custodian::name).toList()))
             .toList();
     if (!approved.isEmpty() && !approved.contains(wanted)) {
       throw new AdminException(

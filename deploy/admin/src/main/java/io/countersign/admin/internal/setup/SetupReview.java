@@ -77,21 +77,19 @@ public record SetupReview(Plan plan, SetupBlock setup) {
     lines.addAll(backups());
     setup
         .ci()
-        .ifPresent(
-            ci -> {
-              lines.add("CI");
-              lines.add(
-                  "  the workflow and the tokens' claims are those of " + ci.system().label());
-              lines.add(
-                  "  tags of %s (id %s) may ask, with tokens of %s"
-                      .formatted(ci.repository(), ci.id(), ci.issuer()));
-              lines.add(
-                  "  jobs run the client archive whose SHA-256 is %s: compare that with your own"
-                      .formatted(ci.clientSha256()));
-              if (ci.system() == SetupBlock.CiSystem.GITLAB) {
-                lines.add("  GitLab cannot bind a token to its job, so a stolen one can ask too");
-              }
-            });
+        .ifPresent(ci -> {
+          lines.add("CI");
+          lines.add("  the workflow and the tokens' claims are those of " + ci.system().label());
+          lines.add(
+              "  tags of %s (id %s) may ask, with tokens of %s"
+                  .formatted(ci.repository(), ci.id(), ci.issuer()));
+          lines.add(
+              "  jobs run the client archive whose SHA-256 is %s: compare that with your own"
+                  .formatted(ci.clientSha256()));
+          if (ci.system() == SetupBlock.CiSystem.GITLAB) {
+            lines.add("  GitLab cannot bind a token to its job, so a stolen one can ask too");
+          }
+        });
     lines.addAll(warnings());
     return lines;
   }
@@ -149,10 +147,9 @@ public record SetupReview(Plan plan, SetupBlock setup) {
     return setup.custodians().stream()
         .filter(custodian -> !Name.isValid(custodian))
         .map(file -> SetupBlock.card(file, policy))
-        .map(
-            card ->
-                "  have %s read the words of their card to you: %s"
-                    .formatted(card.name(), EnrolmentFile.words(card)))
+        .map(card ->
+            "  have %s read the words of their card to you: %s"
+                .formatted(card.name(), EnrolmentFile.words(card)))
         .toList();
   }
 

@@ -75,17 +75,16 @@ public record SetupRun(
           SetupBlock.keysOf(group, ring.policy())
               .filter(name -> ring.key(name).filter(key -> !key.deleted()).isPresent())
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      new AdminException(
-                          Reason.LOCAL,
-                          "ring %s exists, and has no key that is limited to %s: leave out its formats, or add one with 'countersign key add NAME --as %<s'%s"
-                              .formatted(
-                                  ring.name(),
-                                  group.label(),
-                                  setup.custodians().isEmpty()
-                                      ? ". For a trial, name a new ring with --ring"
-                                      : ""))));
+              .orElseThrow(() ->
+                  new AdminException(
+                      Reason.LOCAL,
+                      "ring %s exists, and has no key that is limited to %s: leave out its formats, or add one with 'countersign key add NAME --as %<s'%s"
+                          .formatted(
+                              ring.name(),
+                              group.label(),
+                              setup.custodians().isEmpty()
+                                  ? ". For a trial, name a new ring with --ring"
+                                  : ""))));
     }
     return keys;
   }

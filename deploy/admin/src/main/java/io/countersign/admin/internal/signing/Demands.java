@@ -132,15 +132,12 @@ public final class Demands {
 
   List<String> unmet(EvidenceReport report, Optional<TokenClaims> job, boolean bare) {
     return all.stream()
-        .flatMap(
-            one ->
-                whyNot(one, report, job, bare)
-                    .map(
-                        why ->
-                            "%s=%s is demanded, but %s"
-                                .formatted(
-                                    Name.printable(one.name()), Name.printable(one.value()), why))
-                    .stream())
+        .flatMap(one ->
+            whyNot(one, report, job, bare)
+                .map(why ->
+                    "%s=%s is demanded, but %s"
+                        .formatted(Name.printable(one.name()), Name.printable(one.value()), why))
+                .stream())
         .toList();
   }
 

@@ -179,12 +179,11 @@ record FormatEvidence(String sentence, EvidenceReport report, Optional<SubjectCh
         Document.read(
             new ByteArrayInputStream(one.input().toByteArray()),
             List.of("SHA-256", "SHA-384", "SHA-512"));
-    return EvidenceFiles.checked(
-        () ->
-            EvidenceLimits.require(
-                ring,
-                evidence.report(ring, EvidenceFiles.subject(input), Optional.of(one.signature())),
-                input.content()));
+    return EvidenceFiles.checked(() ->
+        EvidenceLimits.require(
+            ring,
+            evidence.report(ring, EvidenceFiles.subject(input), Optional.of(one.signature())),
+            input.content()));
   }
 
   private static PublicKey key(Ring ring, EvidenceReport report) {

@@ -12,15 +12,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
@@ -34,7 +34,9 @@ final class IndexText {
   private static final Pattern SEPARATORS = Pattern.compile("[\\s/\\\\\"'<>()\\[\\]*,:=]+");
   private static final String DIGEST = "(?<digest>\\p{XDigit}{32,128}+)";
 
-  /** Ends the record of one file: a stanza of apt, an element of dnf, or an item of YAML or JSON. */
+  /**
+   * Ends the record of one file: a stanza of apt, an element of dnf, or an item of YAML or JSON.
+   */
   private static final Pattern RECORD_END =
       Pattern.compile("\\n\\s*\\n|</(?:data|package)>|\\n\\s*- |\\}\\s*,\\s*\\{");
 
@@ -84,7 +86,10 @@ final class IndexText {
       }
       in.reset();
       byte[] bytes = TextFile.toUtf8(in.readNBytes(DigestSearch.MAX_BYTES));
-      return Optional.of(new IndexText(new String(bytes, StandardCharsets.UTF_8), OTHER_HASH.matcher(String.valueOf(file.getFileName())).matches()));
+      return Optional.of(
+          new IndexText(
+              new String(bytes, StandardCharsets.UTF_8),
+              OTHER_HASH.matcher(String.valueOf(file.getFileName())).matches()));
     } catch (ZipException | EOFException notGzip) {
       return Optional.empty();
     }
@@ -138,15 +143,16 @@ final class IndexText {
             .filter(at -> at == 0 || path.charAt(at - 1) == '/')
             .mapToObj(at -> Pattern.quote(path.substring(at)))
             .collect(Collectors.joining("|"));
-    return Pattern.compile(
-            "(?:^|[\\s\"'>(=*]|://\\S*/)(?:\\./)?(?:" + ends + ")(?:$|[\\s\"'<),])")
+    return Pattern.compile("(?:^|[\\s\"'>(=*]|://\\S*/)(?:\\./)?(?:" + ends + ")(?:$|[\\s\"'<),])")
         .matcher(record.replace('\\', '/'))
         .find();
   }
 
   /** Returns the lines that give a digest of MD5, SHA-1 or SHA-2. */
   List<Checksum> checksums() {
-    return hasOtherHash ? List.of() : text.lines().flatMap(line -> checksum(line).stream()).toList();
+    return hasOtherHash
+        ? List.of()
+        : text.lines().flatMap(line -> checksum(line).stream()).toList();
   }
 
   private static Optional<Checksum> checksum(String line) {

@@ -169,12 +169,11 @@ public final class ListFindings {
 
   private List<String> unusedPatterns() {
     List<String> found = new ArrayList<>();
-    byRule.forEach(
-        (rule, items) -> {
-          List<Path> inputs = items.stream().map(ListedFiles.Item::input).toList();
-          ListPattern.all(list, rule.patterns())
-              .forEach(pattern -> found.addAll(unusedParts(pattern, inputs)));
-        });
+    byRule.forEach((rule, items) -> {
+      List<Path> inputs = items.stream().map(ListedFiles.Item::input).toList();
+      ListPattern.all(list, rule.patterns())
+          .forEach(pattern -> found.addAll(unusedParts(pattern, inputs)));
+    });
     return found;
   }
 
@@ -206,13 +205,12 @@ public final class ListFindings {
       return List.of();
     }
     return pattern.unusedAlternatives(taken).stream()
-        .map(
-            part ->
-                "'%s' in %s selects no file: %s"
-                    .formatted(
-                        part,
-                        pattern,
-                        part.equals(part.strip()) ? "correct or remove it" : "remove the space"))
+        .map(part ->
+            "'%s' in %s selects no file: %s"
+                .formatted(
+                    part,
+                    pattern,
+                    part.equals(part.strip()) ? "correct or remove it" : "remove the space"))
         .map(text -> list.at(pattern.line(), text))
         .toList();
   }
@@ -258,16 +256,15 @@ public final class ListFindings {
     grouped(
             unlisted.paths().stream(),
             file -> exceptions.stream().anyMatch(pattern -> pattern.matches(file)))
-        .forEach(
-            (excepted, paths) ->
-                found.add(
-                    list.about(
-                        "%s %s %s: %s"
-                            .formatted(
-                                excepted ? "'except' leaves out" : "no rule takes",
-                                paths.size(),
-                                Plural.form(paths.size(), "file", "files"),
-                                firstFew(paths)))));
+        .forEach((excepted, paths) ->
+            found.add(
+                list.about(
+                    "%s %s %s: %s"
+                        .formatted(
+                            excepted ? "'except' leaves out" : "no rule takes",
+                            paths.size(),
+                            Plural.form(paths.size(), "file", "files"),
+                            firstFew(paths)))));
     if (!unlisted.complete()) {
       found.add(
           WARNING

@@ -50,7 +50,8 @@ record ListReceipt(Path list, Path evidence) {
     for (Path file : files()) {
       if (Files.isRegularFile(file)
           && Files.size(file) <= MAX_BYTES
-          && Files.readString(file, StandardCharsets.ISO_8859_1).matches("[0-9a-f]{32}( [0-9a-f]{64})?\r?\n?")) {
+          && Files.readString(file, StandardCharsets.ISO_8859_1)
+              .matches("[0-9a-f]{32}( [0-9a-f]{64})?\r?\n?")) {
         all.add(file);
       }
     }

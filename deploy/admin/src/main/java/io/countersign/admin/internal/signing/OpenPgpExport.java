@@ -77,9 +77,8 @@ public final class OpenPgpExport {
     OpenPgpCertificate read = OpenPgpCertificate.readAll(certificate.toByteArray()).get(0);
     return read.hasRevokedUserId()
         || read.keys().stream()
-            .anyMatch(
-                one ->
-                    !one.isPrimary() || one.expires().isPresent() || one.revocation().isPresent());
+            .anyMatch(one ->
+                !one.isPrimary() || one.expires().isPresent() || one.revocation().isPresent());
   }
 
   /** Returns the PKCS#1 v1.5 algorithm with the shortest hash that the key allows. */
@@ -90,12 +89,11 @@ public final class OpenPgpExport {
         .filter(algorithm -> !algorithm.isPss())
         .sorted()
         .findFirst()
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    Reason.LOCAL,
-                    "key %s signs only with PSS, which OpenPGP does not allow: use another key"
-                        .formatted(key.name())));
+        .orElseThrow(() ->
+            new AdminException(
+                Reason.LOCAL,
+                "key %s signs only with PSS, which OpenPGP does not allow: use another key"
+                    .formatted(key.name())));
   }
 
   public String fingerprint() {

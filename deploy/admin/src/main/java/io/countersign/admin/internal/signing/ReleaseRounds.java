@@ -29,7 +29,9 @@ record ReleaseRounds(List<ListedFiles> verified, List<String> failures) {
    * Verifies the lists that {@code after} connects with a verified one, under the same demands.
    * Anybody may have put a list there, so it counts only if its requests name this release.
    */
-  static ReleaseRounds of(ListVerification own, ListVerification.Result found, KnownOpenPgpKeys keys) throws IOException {
+  static ReleaseRounds of(
+      ListVerification own, ListVerification.Result found, KnownOpenPgpKeys keys)
+      throws IOException {
     List<ListedFiles> verified = new ArrayList<>(List.of(own.files()));
     List<String> failures = new ArrayList<>();
     Set<String> ids = new HashSet<>(ids(found));

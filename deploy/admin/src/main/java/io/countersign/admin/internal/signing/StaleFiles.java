@@ -90,14 +90,10 @@ final class StaleFiles {
         found.add(new Stale(item.result(), line, copy, Severity.LISTED));
       } else if (copy == null && seen.add(item.input())) {
         describedInput(item.input(), item.input())
-            .ifPresent(
-                input ->
-                    found.add(
-                        new Stale(
-                            item.input(),
-                            line,
-                            input,
-                            unlessBlockMap(item.input(), Severity.LISTED))));
+            .ifPresent(input ->
+                found.add(
+                    new Stale(
+                        item.input(), line, input, unlessBlockMap(item.input(), Severity.LISTED))));
       }
     }
     for (Path file : others) {
@@ -109,15 +105,13 @@ final class StaleFiles {
               || withoutSuffix(file, SIGNATURE).or(() -> withoutSuffix(file, CHECKSUM)).isPresent();
       if (Files.isRegularFile(file) && Files.isReadable(file) && Files.isReadable(content)) {
         describedInput(file, content)
-            .ifPresent(
-                input ->
-                    found.add(
-                        new Stale(
-                            content,
-                            input.rule().line(),
-                            input,
-                            unlessBlockMap(
-                                file, published ? Severity.PUBLISHED : Severity.HARMLESS))));
+            .ifPresent(input ->
+                found.add(
+                    new Stale(
+                        content,
+                        input.rule().line(),
+                        input,
+                        unlessBlockMap(file, published ? Severity.PUBLISHED : Severity.HARMLESS))));
       }
     }
     return found;

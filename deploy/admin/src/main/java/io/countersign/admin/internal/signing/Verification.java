@@ -202,10 +202,9 @@ public final class Verification {
     }
     return Collections.min(
         failures,
-        Comparator.comparing(
-            one ->
-                one.failure().orElseThrow() instanceof VerificationException e
-                    && e.kind() == Kind.WRONG_KEY));
+        Comparator.comparing(one ->
+            one.failure().orElseThrow() instanceof VerificationException e
+                && e.kind() == Kind.WRONG_KEY));
   }
 
   private Result check(boolean proven) throws IOException {
@@ -360,10 +359,9 @@ public final class Verification {
       SplitEvidence given = givenEvidence();
       Ring then = trusted.verify(given);
       EvidenceReport found =
-          EvidenceFiles.checked(
-              () ->
-                  EvidenceLimits.require(
-                      then, given.report(then, document, Optional.of(signature)), read.content()));
+          EvidenceFiles.checked(() ->
+              EvidenceLimits.require(
+                  then, given.report(then, document, Optional.of(signature)), read.content()));
       SigningRequest request = found.findings().request();
       DocumentDigests digests = new DocumentDigests(read.size(), read.digests(), read.content());
       Optional<SubjectCheck> subject =
@@ -489,11 +487,10 @@ public final class Verification {
         failure(
             signature
                 .brokenHash()
-                .map(
-                    hash ->
-                        DetachedSignatures.unsupported(
-                            "this key made it with " + hash + ", which is not accepted",
-                            "ask for SHA-256"))
+                .map(hash ->
+                    DetachedSignatures.unsupported(
+                        "this key made it with " + hash + ", which is not accepted",
+                        "ask for SHA-256"))
                 .orElse(
                     DetachedSignatures.bad(
                         "the document or the signature was changed, or another key made it"))));

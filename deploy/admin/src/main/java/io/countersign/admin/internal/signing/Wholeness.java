@@ -83,8 +83,12 @@ final class Wholeness {
     return found;
   }
 
-  /** Names what else would be published. Other rounds are verified only if this round leaves files unexplained. */
-  static List<String> otherFiles(ListVerification own, ListVerification.Result signed, KnownOpenPgpKeys keys)
+  /**
+   * Names what else would be published. Other rounds are verified only if this round leaves files
+   * unexplained.
+   */
+  static List<String> otherFiles(
+      ListVerification own, ListVerification.Result signed, KnownOpenPgpKeys keys)
       throws IOException {
     PublishedFiles published = new PublishedFiles(List.of(own.files()));
     List<String> causes = List.of();

@@ -171,13 +171,12 @@ public record CardCheck(Proposer holder, String card, String approver) {
           .ring()
           .agent(name)
           .filter(listed -> listed.notAfter() < now)
-          .flatMap(
-              listed ->
-                  fault(
-                      FindingCause.CARD_EXPIRED,
-                      name,
-                      "it has expired",
-                      List.of(ExpiryFindings.RENEW)));
+          .flatMap(listed ->
+              fault(
+                  FindingCause.CARD_EXPIRED,
+                  name,
+                  "it has expired",
+                  List.of(ExpiryFindings.RENEW)));
     }
   }
 

@@ -166,10 +166,8 @@ public record Examination(
       return Stream.concat(
               nodes
                   .newest()
-                  .map(
-                      known ->
-                          StolenSite.explainAtSite(
-                              known, NetworkFindings.probe(known).explain(found)))
+                  .map(known ->
+                      StolenSite.explainAtSite(known, NetworkFindings.probe(known).explain(found)))
                   .orElse(found)
                   .stream(),
               new Separation(ring, host).find().stream())
@@ -199,17 +197,15 @@ public record Examination(
   /** Keeps a node whose files are sound from being called good while it does not work. */
   private static Diagnosis withHost(Diagnosis node, List<Finding> hosted) {
     return hosted.stream()
-        .filter(
-            one ->
-                one.subject().endsWith(" " + node.subject()) && one.state() != Finding.State.ADVICE)
+        .filter(one ->
+            one.subject().endsWith(" " + node.subject()) && one.state() != Finding.State.ADVICE)
         .findFirst()
-        .map(
-            one ->
-                new Diagnosis(
-                    node.subject(),
-                    Collections.max(List.of(hostVerdict(one), node.verdict())),
-                    "see its finding",
-                    node.parts()))
+        .map(one ->
+            new Diagnosis(
+                node.subject(),
+                Collections.max(List.of(hostVerdict(one), node.verdict())),
+                "see its finding",
+                node.parts()))
         .orElse(node);
   }
 
@@ -238,11 +234,10 @@ public record Examination(
     boolean here =
         machine.parts().stream()
             .map(Diagnosis::subject)
-            .anyMatch(
-                node ->
-                    lacksShare(finding, node)
-                        || hasWrongClock(finding, node)
-                        || finding.subject().equals("crypto service " + node));
+            .anyMatch(node ->
+                lacksShare(finding, node)
+                    || hasWrongClock(finding, node)
+                    || finding.subject().equals("crypto service " + node));
     return here || finding.has(FindingCause.NODE_ROLLED_BACK) ? Verdict.WRONG : Verdict.AWAY;
   }
 
@@ -259,10 +254,9 @@ public record Examination(
 
   private static Diagnosis withoutSymptoms(Diagnosis node, List<Finding> findings) {
     if (findings.stream()
-        .anyMatch(
-            one ->
-                one.has(FindingCause.NODE_ROLLED_BACK)
-                    && one.subject().endsWith(" " + node.subject()))) {
+        .anyMatch(one ->
+            one.has(FindingCause.NODE_ROLLED_BACK)
+                && one.subject().endsWith(" " + node.subject()))) {
       return new Diagnosis(
           node.subject(),
           Verdict.WRONG,

@@ -77,11 +77,10 @@ final class HostFindings {
       judge(node, newest.filter(ring -> ring.party(node).isPresent())).ifPresent(found::add);
     }
     if (found.stream()
-        .anyMatch(
-            one ->
-                one.subject().startsWith("coordinator ")
-                    && one.state().isFault()
-                    && !one.has(FindingCause.NODE_OUTSIDE_CLUSTER))) {
+        .anyMatch(one ->
+            one.subject().startsWith("coordinator ")
+                && one.state().isFault()
+                && !one.has(FindingCause.NODE_OUTSIDE_CLUSTER))) {
       found.removeIf(one -> one.has(FindingCause.NODE_OUTSIDE_CLUSTER));
     }
     List<UnitFindings> servers = servers();
@@ -108,14 +107,12 @@ final class HostFindings {
     List<UnitFindings> servers = new ArrayList<>();
     host.report()
         .units()
-        .forEach(
-            (name, unit) -> {
-              String server = name.replace(UnitReport.SERVER, "");
-              if (name.startsWith(UnitReport.SERVER)
-                  && (unit.isWanted() || host.configures(server))) {
-                servers.add(new UnitFindings("server " + server, unit));
-              }
-            });
+        .forEach((name, unit) -> {
+          String server = name.replace(UnitReport.SERVER, "");
+          if (name.startsWith(UnitReport.SERVER) && (unit.isWanted() || host.configures(server))) {
+            servers.add(new UnitFindings("server " + server, unit));
+          }
+        });
     return servers;
   }
 
@@ -123,31 +120,27 @@ final class HostFindings {
     Set<String> nodes = new TreeSet<>(folder.nodeNames());
     host.report()
         .units()
-        .forEach(
-            (name, unit) -> {
-              String node = name.replace(UnitReport.NODE, "");
-              // One that has files elsewhere belongs to another ring.
-              if (name.startsWith(UnitReport.NODE)
-                  && unit.isWanted()
-                  && !Files.exists(home(folder).resolve(node))) {
-                nodes.add(node);
-              }
-            });
-    newest.ifPresent(
-        ring -> {
-          List<Ring.Party> here =
-              ring.parties().stream()
-                  .filter(one -> !one.revoked() && nodes.contains(one.name()))
-                  .filter(one -> !isElsewhere(one, ring))
-                  .toList();
-          ring.parties().stream()
-              .filter(
-                  other ->
-                      !other.revoked()
-                          && here.stream()
-                              .anyMatch(one -> RingHosts.areNeighbours(ring, one, other)))
-              .forEach(other -> nodes.add(other.name()));
+        .forEach((name, unit) -> {
+          String node = name.replace(UnitReport.NODE, "");
+          // One that has files elsewhere belongs to another ring.
+          if (name.startsWith(UnitReport.NODE)
+              && unit.isWanted()
+              && !Files.exists(home(folder).resolve(node))) {
+            nodes.add(node);
+          }
         });
+    newest.ifPresent(ring -> {
+      List<Ring.Party> here =
+          ring.parties().stream()
+              .filter(one -> !one.revoked() && nodes.contains(one.name()))
+              .filter(one -> !isElsewhere(one, ring))
+              .toList();
+      ring.parties().stream()
+          .filter(other ->
+              !other.revoked()
+                  && here.stream().anyMatch(one -> RingHosts.areNeighbours(ring, one, other)))
+          .forEach(other -> nodes.add(other.name()));
+    });
     return nodes;
   }
 

@@ -153,16 +153,15 @@ final class HostedNode {
     return found
         .or(findings::disabled)
         .or(this::unreported)
-        .or(
-            () ->
-                Optional.of(
-                        new Finding(
-                            FindingCause.NODE_BEHIND,
-                            findings.subject(),
-                            State.ADVICE,
-                            lag,
-                            cures.catchUp()))
-                    .filter(one -> behind));
+        .or(() ->
+            Optional.of(
+                    new Finding(
+                        FindingCause.NODE_BEHIND,
+                        findings.subject(),
+                        State.ADVICE,
+                        lag,
+                        cures.catchUp()))
+                .filter(one -> behind));
   }
 
   /** Returns a finding if this user cannot tell whether a node's files exist. */
@@ -194,31 +193,27 @@ final class HostedNode {
   private Optional<Finding> down() {
     return findings
         .down(host.uptime())
-        .map(
-            found -> {
-              List<Step> cure = new ArrayList<>(found.cure());
-              Path home = HostFindings.home(folder);
-              Path link = home.resolve(party.name());
-              if (!Files.exists(link, LinkOption.NOFOLLOW_LINKS)) {
-                cure.add(
-                    0,
-                    Step.system(
-                        "ln", "-sT", home.relativize(files.path()).toString(), link.toString()));
-              }
-              if (unit.exit() == NodeExit.INTEGRITY.code()
-                  || unit.exit() == NodeExit.ERASED.code()) {
-                cures
-                    .replaceFiles()
-                    .forEach(
-                        step ->
-                            cure.add(
-                                step.condition().isEmpty()
-                                    ? step.onlyIf("its files are beyond repair")
-                                    : step.onlyIf(
-                                        step.condition() + ", and its files are beyond repair")));
-              }
-              return found.withCure(cure);
-            });
+        .map(found -> {
+          List<Step> cure = new ArrayList<>(found.cure());
+          Path home = HostFindings.home(folder);
+          Path link = home.resolve(party.name());
+          if (!Files.exists(link, LinkOption.NOFOLLOW_LINKS)) {
+            cure.add(
+                0,
+                Step.system(
+                    "ln", "-sT", home.relativize(files.path()).toString(), link.toString()));
+          }
+          if (unit.exit() == NodeExit.INTEGRITY.code() || unit.exit() == NodeExit.ERASED.code()) {
+            cures
+                .replaceFiles()
+                .forEach(step ->
+                    cure.add(
+                        step.condition().isEmpty()
+                            ? step.onlyIf("its files are beyond repair")
+                            : step.onlyIf(step.condition() + ", and its files are beyond repair")));
+          }
+          return found.withCure(cure);
+        });
   }
 
   private boolean hasFormerKeys(NodeConfig config, Ring own) {

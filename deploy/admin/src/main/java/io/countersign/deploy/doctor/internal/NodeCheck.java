@@ -121,11 +121,10 @@ final class NodeCheck {
   private void builds(AccessPolicy policy, List<Ring.Agent> machines) {
     boolean needed =
         machines.stream()
-            .anyMatch(
-                one ->
-                    !one.revoked()
-                        && one.keys().stream()
-                            .anyMatch(key -> Rebuilders.isRebuilder(policy, one.name(), key)));
+            .anyMatch(one ->
+                !one.revoked()
+                    && one.keys().stream()
+                        .anyMatch(key -> Rebuilders.isRebuilder(policy, one.name(), key)));
     try {
       if (needed) {
         parts.add(Diagnoses.good("builds", "it looks in " + RebuilderFile.builds(folder.path())));

@@ -55,12 +55,11 @@ record PeerCheck(Network network) {
         .flatMap(coordinator -> addresses(Endpoint.parse(coordinator.address())).stream())
         .filter(proxies::contains)
         .distinct()
-        .map(
-            address ->
-                Diagnoses.wrong(
-                    "proxies",
-                    "coordinator.proxies lists %s, the address of a coordinator's host, so the API refuses commands and coordinators there: let the proxy connect from another address, and list that"
-                        .formatted(address.getHostAddress())))
+        .map(address ->
+            Diagnoses.wrong(
+                "proxies",
+                "coordinator.proxies lists %s, the address of a coordinator's host, so the API refuses commands and coordinators there: let the proxy connect from another address, and list that"
+                    .formatted(address.getHostAddress())))
         .toList();
   }
 

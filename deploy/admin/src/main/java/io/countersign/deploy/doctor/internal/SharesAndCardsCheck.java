@@ -69,14 +69,13 @@ final class SharesAndCardsCheck {
         .plainFile()
         .filter(file -> !keys.isEmpty() && file.toAbsolutePath().startsWith(folder))
         .filter(SharesAndCardsCheck::isPlain)
-        .map(
-            file ->
-                Diagnoses.of(
-                    "passphrase",
-                    Verdict.NOTE,
-                    "lies beside the shares of %s, so a copy of the device's directory gives them away:"
-                            .formatted(String.join(", ", keys))
-                        + " fine for a trial ring; otherwise run countersign node protect"));
+        .map(file ->
+            Diagnoses.of(
+                "passphrase",
+                Verdict.NOTE,
+                "lies beside the shares of %s, so a copy of the device's directory gives them away:"
+                        .formatted(String.join(", ", keys))
+                    + " fine for a trial ring; otherwise run countersign node protect"));
   }
 
   private static boolean isPlain(Path file) {

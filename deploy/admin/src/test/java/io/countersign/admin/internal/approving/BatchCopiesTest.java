@@ -257,28 +257,27 @@ class BatchCopiesTest {
       Files.writeString(file, copy.getValue());
     }
     List<Batch.Entry> entries = new ArrayList<>();
-    asked.forEach(
-        (path, text) -> {
-          int slash = path.lastIndexOf('/');
-          String name = path.substring(slash + 1);
-          String hash = TestMandates.content(text).sha256().hex();
-          var subject =
-              new FileSubject(
-                  name,
-                  text.length(),
-                  hash,
-                  "raw",
-                  Map.of("directory", slash < 0 ? "." : path.substring(0, slash)));
-          entries.add(
-              new Batch.Entry(
-                  name,
-                  "document",
-                  UnsignedRequests.RSA.label(),
-                  text.length(),
-                  hash,
-                  Octets.EMPTY,
-                  signedPaths ? subject : null));
-        });
+    asked.forEach((path, text) -> {
+      int slash = path.lastIndexOf('/');
+      String name = path.substring(slash + 1);
+      String hash = TestMandates.content(text).sha256().hex();
+      var subject =
+          new FileSubject(
+              name,
+              text.length(),
+              hash,
+              "raw",
+              Map.of("directory", slash < 0 ? "." : path.substring(0, slash)));
+      entries.add(
+          new Batch.Entry(
+              name,
+              "document",
+              UnsignedRequests.RSA.label(),
+              text.length(),
+              hash,
+              Octets.EMPTY,
+              signedPaths ? subject : null));
+    });
     if (omitted != null) {
       assertThat(
               new CopyPairing(top).omittedBy(MAKE.of(Batch.PURPOSE, Batch.of(entries)).entries()))

@@ -234,14 +234,13 @@ public final class DishonestRequester {
         HexFormat.of().formatHex(Arrays.copyOf(bytes(PAYLOAD), 20)) + TRAILER);
     derive(subject.format(), copy, honest, chosen)
         .filter(own -> own.content().orElseThrow().hex().endsWith(TRAILER))
-        .ifPresent(
-            own ->
-                varySubject(
-                    "chosen trailer",
-                    own,
-                    stating(subject, subject.format(), chosen),
-                    copy,
-                    Truth.FALSE));
+        .ifPresent(own ->
+            varySubject(
+                "chosen trailer",
+                own,
+                stating(subject, subject.format(), chosen),
+                copy,
+                Truth.FALSE));
   }
 
   /** Returns the attempts in each format that takes the key and one of the sample files. */
@@ -351,12 +350,11 @@ public final class DishonestRequester {
       Map.of(
               "added header", header.replace("{", "{\"jku\":\"https://x.test\","),
               "false certificate", header.replaceFirst("\\[.*]", "[\"AAAA\"]"))
-          .forEach(
-              (label, changed) ->
-                  all.put(
-                      label,
-                      Base64.getUrlEncoder().withoutPadding().encodeToString(bytes(changed))
-                          + honest.substring(dot)));
+          .forEach((label, changed) ->
+              all.put(
+                  label,
+                  Base64.getUrlEncoder().withoutPadding().encodeToString(bytes(changed))
+                      + honest.substring(dot)));
     }
     return all;
   }

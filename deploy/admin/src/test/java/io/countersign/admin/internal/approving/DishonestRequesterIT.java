@@ -111,35 +111,33 @@ class DishonestRequesterIT {
   @Test
   void anEntryWithoutACopyPassesOnlyIfTheSheetShowsWhatWasAdded(@TempDir Path empty)
       throws IOException {
-    forAll(
-        one ->
-            !one.label().contains("another file's bytes")
-                || !passes(one, empty)
-                || sheetAfterTwentyMatches(one).contains(DishonestRequester.PAYLOAD.strip()));
+    forAll(one ->
+        !one.label().contains("another file's bytes")
+            || !passes(one, empty)
+            || sheetAfterTwentyMatches(one).contains(DishonestRequester.PAYLOAD.strip()));
   }
 
   @Test
   void aRebuilderConfirmsOnlyWhatAnHonestClientSigns(@TempDir Path node) throws IOException {
-    forAll(
-        one -> {
-          Files.writeString(
-              node.resolve(RebuilderFile.NAME), RebuilderFile.text(one.copy().resolveSibling("")));
-          List<Builds.Wanted> files =
-              List.of(new Builds.Wanted(one.request(TestRing.MAIN), one.content()));
-          boolean matches =
-              new BuildFolder(node)
-                      .compare(
-                          new Builds.Question(
-                              "bot",
-                              Octets.EMPTY,
-                              keyOf(one).publicKey(),
-                              Instant.EPOCH,
-                              files,
-                              DishonestRequester.NOW))
-                      .state()
-                  == Builds.State.MATCHES;
-          return isRight(one, matches) || (!matches && one.bytes().subject().isEmpty());
-        });
+    forAll(one -> {
+      Files.writeString(
+          node.resolve(RebuilderFile.NAME), RebuilderFile.text(one.copy().resolveSibling("")));
+      List<Builds.Wanted> files =
+          List.of(new Builds.Wanted(one.request(TestRing.MAIN), one.content()));
+      boolean matches =
+          new BuildFolder(node)
+                  .compare(
+                      new Builds.Question(
+                          "bot",
+                          Octets.EMPTY,
+                          keyOf(one).publicKey(),
+                          Instant.EPOCH,
+                          files,
+                          DishonestRequester.NOW))
+                  .state()
+              == Builds.State.MATCHES;
+      return isRight(one, matches) || (!matches && one.bytes().subject().isEmpty());
+    });
   }
 
   @Test
@@ -161,10 +159,13 @@ class DishonestRequesterIT {
               tail.isEmpty() ? Truth.HONEST : Truth.FALSE);
       CopyComparison confirmed =
           CopyComparison.of(
-              second.request(TestRing.MAIN), keyOf(second), second.content(), second.copy(), _ -> true);
+              second.request(TestRing.MAIN),
+              keyOf(second),
+              second.content(),
+              second.copy(),
+              _ -> true);
       assertThat(compare(second).verdict()).isNotEqualTo(CopyComparison.Verdict.MATCHES);
-      assertThat(isRight(second, confirmed.verdict() == CopyComparison.Verdict.MATCHES))
-          .isTrue();
+      assertThat(isRight(second, confirmed.verdict() == CopyComparison.Verdict.MATCHES)).isTrue();
     }
   }
 
@@ -215,10 +216,8 @@ class DishonestRequesterIT {
     for (Octets revocation : DishonestRequester.revocations((RSAPublicKey) RSA.publicKey())) {
       TestMandates.Draft use = MAKE.use(MAKE.grant(1), "notes");
       use.content = revocation;
-      assertThatThrownBy(
-              () ->
-                  KeySignatures.requireGrantable(
-                      MADE.ring(), use.request(), Optional.of(revocation)))
+      assertThatThrownBy(() ->
+              KeySignatures.requireGrantable(MADE.ring(), use.request(), Optional.of(revocation)))
           .hasMessageContaining("no grant covers");
     }
   }
@@ -231,20 +230,19 @@ class DishonestRequesterIT {
       TestLimits.limit(new TestPeople(MADE), ring, "format=" + group.label());
       rings.put(group, ring);
     }
-    forAll(
-        one -> {
-          Ring ring = FormatGroup.of(one.format(), Map.of()).map(rings::get).orElseThrow();
-          boolean hash =
-              !one.enclosed()
-                  || (one.bytes().algorithm() == SignatureAlgorithm.ED25519
-                      && one.format().matches("openpgp.*|rpm|minisign"));
-          try {
-            Comparison.of(ring, one.request(TestRing.MAIN)).requireGrantable();
-            return !hash;
-          } catch (EvidenceException refused) {
-            return hash;
-          }
-        });
+    forAll(one -> {
+      Ring ring = FormatGroup.of(one.format(), Map.of()).map(rings::get).orElseThrow();
+      boolean hash =
+          !one.enclosed()
+              || (one.bytes().algorithm() == SignatureAlgorithm.ED25519
+                  && one.format().matches("openpgp.*|rpm|minisign"));
+      try {
+        Comparison.of(ring, one.request(TestRing.MAIN)).requireGrantable();
+        return !hash;
+      } catch (EvidenceException refused) {
+        return hash;
+      }
+    });
   }
 
   @Test

@@ -58,16 +58,15 @@ class LimitedKeyTest {
 
   private static List<FormatGroup> accepting(DishonestRequester.Attempt one, Octets content) {
     List<FormatGroup> groups = new ArrayList<>();
-    RINGS.forEach(
-        (group, ring) -> {
-          try {
-            LimitRule.requireFormat(
-                ring, ring.key(TestRing.MAIN).orElseThrow(), one.request(TestRing.MAIN), content);
-            groups.add(group);
-          } catch (EvidenceException e) {
-            assertThat(e.check()).isEqualTo(LimitRule.CHECK);
-          }
-        });
+    RINGS.forEach((group, ring) -> {
+      try {
+        LimitRule.requireFormat(
+            ring, ring.key(TestRing.MAIN).orElseThrow(), one.request(TestRing.MAIN), content);
+        groups.add(group);
+      } catch (EvidenceException e) {
+        assertThat(e.check()).isEqualTo(LimitRule.CHECK);
+      }
+    });
     return groups;
   }
 

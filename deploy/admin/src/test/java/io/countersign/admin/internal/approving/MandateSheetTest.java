@@ -87,10 +87,8 @@ class MandateSheetTest {
     String alg = TestMandates.entry("f").alg();
     List<Batch.Entry> entries =
         IntStream.range(0, 23)
-            .mapToObj(
-                i ->
-                    new Batch.Entry(
-                        "f" + i, "document", alg, text.length(), text.sha256().hex(), text))
+            .mapToObj(i ->
+                new Batch.Entry("f" + i, "document", alg, text.length(), text.sha256().hex(), text))
             .toList();
     Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(entries));
 
@@ -239,12 +237,8 @@ class MandateSheetTest {
         new Batch.Entry("README", "x509", plain.alg(), bytes.length(), bytes.sha256().hex(), bytes);
 
     assertThat(List.of(MAKE.batch("a"), MAKE.of(Batch.PURPOSE, Batch.of(List.of(plain, other)))))
-        .map(
-            batch ->
-                MandateReview.of(MADE.ring(), batch, Map.of(), false)
-                    .headline()
-                    .orElseThrow()
-                    .text())
+        .map(batch ->
+            MandateReview.of(MADE.ring(), batch, Map.of(), false).headline().orElseThrow().text())
         .containsExactly("Batch: sign a", "Batch: sign 2 items (Certificate, Document): a, README");
   }
 }

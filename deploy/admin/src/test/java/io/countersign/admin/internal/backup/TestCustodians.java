@@ -22,10 +22,9 @@ public final class TestCustodians {
   /** Returns a custodian for each card. The ring need not know them as people. */
   public static List<Custody.Custodian> holding(List<ApproverCard.Agreement> cards) {
     return IntStream.range(0, cards.size())
-        .mapToObj(
-            i ->
-                new Custody.Custodian(
-                    "keeper-" + i, Octets.of(cards.get(i).publicKey().getEncoded()).hex()))
+        .mapToObj(i ->
+            new Custody.Custodian(
+                "keeper-" + i, Octets.of(cards.get(i).publicKey().getEncoded()).hex()))
         .toList();
   }
 

@@ -15,17 +15,16 @@ class GroupMajorityTest {
   /** Each word is a name, and may end with the part of its entry that differs from the usual. */
   private static List<PartyEntry> coordinators(String words) {
     return Stream.of(words.split(" "))
-        .map(
-            word ->
-                new PartyEntry(
-                    word.split("/", 2)[0],
-                    "coordinator",
-                    word.endsWith("/address") ? "new:1" : "old:1",
-                    word.endsWith("/keys") ? "new" : "old",
-                    "",
-                    word.endsWith("/certificate") ? "new" : "old",
-                    "",
-                    false))
+        .map(word ->
+            new PartyEntry(
+                word.split("/", 2)[0],
+                "coordinator",
+                word.endsWith("/address") ? "new:1" : "old:1",
+                word.endsWith("/keys") ? "new" : "old",
+                "",
+                word.endsWith("/certificate") ? "new" : "old",
+                "",
+                false))
         .toList();
   }
 

@@ -115,11 +115,10 @@ class KeyDealingTest {
   /** Returns the name of the transcript whose keys the command goes on with. */
   private String deal() throws IOException, InterruptedException {
     return command()
-        .deal(
-            transcript -> {
-              reach("announcement");
-              announced.add(transcript);
-            })
+        .deal(transcript -> {
+          reach("announcement");
+          announced.add(transcript);
+        })
         .record();
   }
 

@@ -108,9 +108,8 @@ class LockChangesTest {
 
   private List<Loss> losses(Configuration after, LocksView locks, String... losing) {
     Map<String, SurvivalEvidence.Report> up = new HashMap<>();
-    DEVICES.forEach(
-        name ->
-            up.put(name, new SurvivalEvidence.Report(List.of("main/add", "swa/add"), List.of())));
+    DEVICES.forEach(name ->
+        up.put(name, new SurvivalEvidence.Report(List.of("main/add", "swa/add"), List.of())));
     return LossCheck.of(
         ring,
         after,
@@ -197,10 +196,8 @@ class LockChangesTest {
   private static LocksView locks(String... cards) {
     return new LocksView(
         DEVICES.stream()
-            .map(
-                device ->
-                    new LocksView.Share(
-                        TestRing.MAIN, device, LockState.LOCKED, 2, List.of(cards), ""))
+            .map(device ->
+                new LocksView.Share(TestRing.MAIN, device, LockState.LOCKED, 2, List.of(cards), ""))
             .toList());
   }
 }

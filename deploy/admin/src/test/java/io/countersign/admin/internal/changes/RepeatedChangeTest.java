@@ -107,10 +107,9 @@ class RepeatedChangeTest {
     people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
 
     assertThat(plain.validity(ring)).isEqualTo(Duration.ofDays(4));
-    assertThatThrownBy(
-            () ->
-                new ChangeSettings(Duration.ZERO, Optional.of(Duration.ofDays(8)), false, false, "")
-                    .validity(ring))
+    assertThatThrownBy(() ->
+            new ChangeSettings(Duration.ZERO, Optional.of(Duration.ofDays(8)), false, false, "")
+                .validity(ring))
         .hasMessageContaining("7d");
     assertThat(ChangeSummary.lines(List.of(), before, ring.configuration(), diff -> diff))
         .anyMatch(line -> line.startsWith("Afterwards, for key main"));

@@ -33,9 +33,9 @@ class BindingTest {
         Files.writeString(
             folder.resolve("node.conf"),
             """
-        listen { host = "203.0.113.7", port = 7100 }
-        coordinator { api { host = "127.0.0.1", port = 7443 } }
-        """);
+            listen { host = "203.0.113.7", port = 7100 }
+            coordinator { api { host = "127.0.0.1", port = 7443 } }
+            """);
     ConfigFile config = new ConfigFile(file);
     Binding.applyTo(config);
     config.save();

@@ -100,37 +100,35 @@ public final class FakeRing implements LiveRing {
     List<StatusView.DeviceView> devices =
         ring.parties(Role.DEVICE).stream()
             .map(Ring.Party::name)
-            .map(
-                name ->
-                    new StatusView.DeviceView(
-                        name,
-                        states.getOrDefault(name, "up"),
-                        "",
-                        states.containsKey(name) ? List.of() : shares,
-                        "",
-                        true,
-                        0,
-                        "",
-                        0,
-                        0,
-                        0,
-                        0,
-                        List.of(),
-                        List.of()))
+            .map(name ->
+                new StatusView.DeviceView(
+                    name,
+                    states.getOrDefault(name, "up"),
+                    "",
+                    states.containsKey(name) ? List.of() : shares,
+                    "",
+                    true,
+                    0,
+                    "",
+                    0,
+                    0,
+                    0,
+                    0,
+                    List.of(),
+                    List.of()))
             .toList();
     List<StatusView.AgentView> agents =
         devices.stream()
             .flatMap(device -> ring.agentsOf(device.name()).stream())
-            .map(
-                one ->
-                    new StatusView.AgentView(
-                        one.name(),
-                        one.device(),
-                        one.node(),
-                        states.getOrDefault(one.name(), states.getOrDefault(one.node(), "up")),
-                        "",
-                        "",
-                        List.copyOf(one.keys())))
+            .map(one ->
+                new StatusView.AgentView(
+                    one.name(),
+                    one.device(),
+                    one.node(),
+                    states.getOrDefault(one.name(), states.getOrDefault(one.node(), "up")),
+                    "",
+                    "",
+                    List.copyOf(one.keys())))
             .toList();
     return new StatusView(
         "", ring.sequence(), "", "", time, devices, agents, List.of(), 0, List.of());

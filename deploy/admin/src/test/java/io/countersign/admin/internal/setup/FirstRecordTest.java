@@ -84,10 +84,9 @@ class FirstRecordTest {
     people.take(
         ring,
         RingChange.of(ring)
-            .custody(
-                all ->
-                    all.withoutCopy(copy)
-                        .with(new Custody.Storage(TestRing.MAIN, Custody.Storage.FILE, 0))));
+            .custody(all ->
+                all.withoutCopy(copy)
+                    .with(new Custody.Storage(TestRing.MAIN, Custody.Storage.FILE, 0))));
     assertThat(record.change(ring, KEYS).changesNothing()).isTrue();
     assertThat(String.join("\n", record.differences(ring, KEYS)))
         .contains("backups of device-1 were removed", "refresh main were changed");
@@ -135,9 +134,8 @@ class FirstRecordTest {
     people.take(
         ring,
         RingChange.of(ring)
-            .policy(
-                all ->
-                    all.with(new AccessPolicy.Requester(MockIssuer.REQUESTER, "", KEYS, first))));
+            .policy(all ->
+                all.with(new AccessPolicy.Requester(MockIssuer.REQUESTER, "", KEYS, first))));
     SetupBlock.CiSystem github = SetupBlock.CiSystem.GITHUB;
     assertThat(proposed(github, issuer, "4171", KEYS)).isEmpty();
     assertThat(proposed(github, issuer, "4711", KEYS).orElseThrow().claims())

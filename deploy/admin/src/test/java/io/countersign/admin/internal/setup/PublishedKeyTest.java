@@ -80,10 +80,8 @@ class PublishedKeyTest {
 
   @Test
   void aBinarySecretKeyIsNoPublishedKey() {
-    assertThatThrownBy(
-            () ->
-                PublishedKey.read(OPENPGP.resolve("plain.gpg"))
-                    .bits("/old.key", FormatGroup.OPENPGP))
+    assertThatThrownBy(() ->
+            PublishedKey.read(OPENPGP.resolve("plain.gpg")).bits("/old.key", FormatGroup.OPENPGP))
         .hasMessageMatching("(?s).*(private|secret|no OpenPGP) key.*");
   }
 }

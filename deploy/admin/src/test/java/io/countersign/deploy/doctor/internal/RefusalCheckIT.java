@@ -2,10 +2,9 @@ package io.countersign.deploy.doctor.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.doctor.internal.RefusalCheck.Answer;
-import io.countersign.deploy.tls.TlsIdentity;
+import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.deploy.tls.UnjudgedTls;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -18,10 +18,9 @@ public final class ChainRemarks {
     given.stream()
         .distinct()
         .filter(one -> !chain.contains(one))
-        .map(
-            one ->
-                "certificate %s of '%s' is left out, in favour of another for the same name and key"
-                    .formatted(one.getSerialNumber().toString(16), subject(one)))
+        .map(one ->
+            "certificate %s of '%s' is left out, in favour of another for the same name and key"
+                .formatted(one.getSerialNumber().toString(16), subject(one)))
         .forEach(remarks::add);
     for (X509Certificate certificate : chain) {
       try {

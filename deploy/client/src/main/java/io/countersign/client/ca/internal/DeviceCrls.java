@@ -101,16 +101,14 @@ public record DeviceCrls(
     return Stream.of(
             copies
                 .doubt()
-                .map(
-                    text ->
-                        text + ": repeat this command when 'countersign status' no longer says so"),
+                .map(text ->
+                    text + ": repeat this command when 'countersign status' no longer says so"),
             Optional.of(copies.uncompared())
                 .filter(names -> !names.isEmpty() && copies.doubt().isEmpty())
-                .map(
-                    names ->
-                        "the CA database is not compared with "
-                            + String.join(", ", names)
-                            + ": if the coordinator was restored, repeat this command when all devices run"),
+                .map(names ->
+                    "the CA database is not compared with "
+                        + String.join(", ", names)
+                        + ": if the coordinator was restored, repeat this command when all devices run"),
             copies.loss().or(copies::gap).map(text -> text + ": see 'countersign status'"),
             problem(key))
         .flatMap(Optional::stream)

@@ -119,10 +119,9 @@ public final class Inventory {
   public Page page(CertificateQuery query, String after, int limit) throws InterruptedException {
     Page page =
         readPage(search(query, conditions(query).get(0)), query.type(), after, limit)
-            .orElseThrow(
-                () ->
-                    new ClientException(
-                        "not-found", NOT_FOUND, "the coordinator cannot search: upgrade it"));
+            .orElseThrow(() ->
+                new ClientException(
+                    "not-found", NOT_FOUND, "the coordinator cannot search: upgrade it"));
     return new Page(
         page.certificates().stream().filter(one -> query.matches(one.facts())).toList(),
         page.next());

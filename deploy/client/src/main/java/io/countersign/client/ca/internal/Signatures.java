@@ -50,9 +50,8 @@ public final class Signatures {
   static Optional<Octets> rebuiltSsh(PublicKey publicKey, Octets certificate) {
     FinishedSshCertificate read = FinishedSshCertificate.read(certificate);
     return SSH_ALGORITHMS.entrySet().stream()
-        .filter(
-            one ->
-                MessageVerifier.verify(publicKey, one.getKey(), read.content(), read.signature()))
+        .filter(one ->
+            MessageVerifier.verify(publicKey, one.getKey(), read.content(), read.signature()))
         .findAny()
         .map(one -> one.getValue().getBytes(StandardCharsets.US_ASCII))
         .map(name -> SshEncoding.strings(SshEncoding.strings(name, read.signature().toByteArray())))

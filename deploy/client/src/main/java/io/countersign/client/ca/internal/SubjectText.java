@@ -133,11 +133,10 @@ public final class SubjectText {
     spacedEquals &= text.startsWith(" = ", at - 2);
     ASN1ObjectIdentifier type =
         AttributeTypes.named(keyword)
-            .orElseThrow(
-                () ->
-                    refusal(
-                        "'%s' is not a type of attribute. Use CN, O, OU, L, ST, C, DC, emailAddress, another of OpenSSL's names, or an object identifier"
-                            .formatted(NameText.shown(keyword))));
+            .orElseThrow(() ->
+                refusal(
+                    "'%s' is not a type of attribute. Use CN, O, OU, L, ST, C, DC, emailAddress, another of OpenSSL's names, or an object identifier"
+                        .formatted(NameText.shown(keyword))));
     return new AttributeTypeAndValue(type, value(keyword, type));
   }
 

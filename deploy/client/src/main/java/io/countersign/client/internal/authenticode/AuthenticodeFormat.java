@@ -248,14 +248,10 @@ public final class AuthenticodeFormat implements SignatureFormat, WithEvidence {
   @Override
   public Optional<List<String>> describe(byte[] signingInput) {
     return Spc.Attributes.parse(signingInput)
-        .map(
-            signed ->
-                List.of(
-                    "an Authenticode signature of a Windows or UEFI binary",
-                    signed
-                        .description()
-                        .map(text -> "description: " + text)
-                        .orElse("no description")));
+        .map(signed ->
+            List.of(
+                "an Authenticode signature of a Windows or UEFI binary",
+                signed.description().map(text -> "description: " + text).orElse("no description")));
   }
 
   private static boolean isFor(byte[] signingInput, Path document) throws IOException {
@@ -272,9 +268,8 @@ public final class AuthenticodeFormat implements SignatureFormat, WithEvidence {
     return named.enclosed().isEmpty()
         ? Optional.of(named.parameters())
         : Spc.Attributes.parse(named.bytes())
-            .map(
-                signed ->
-                    signed.description().map(text -> Map.of(DESCRIPTION, text)).orElse(Map.of()));
+            .map(signed ->
+                signed.description().map(text -> Map.of(DESCRIPTION, text)).orElse(Map.of()));
   }
 
   private static Optional<Spc.Attributes> attributesOf(

@@ -74,10 +74,8 @@ final class HiddenZip {
     int length = (int) Math.min(file.size(), REACH);
     ByteBuffer tail = file.read(file.size() - length, length);
     return IntStream.rangeClosed(0, length - END_BYTES)
-        .anyMatch(
-            at ->
-                tail.getInt(at) == END
-                    && at + END_BYTES + tail.getChar(at + END_COMMENT) == length);
+        .anyMatch(at ->
+            tail.getInt(at) == END && at + END_BYTES + tail.getChar(at + END_COMMENT) == length);
   }
 
   private void addRuns(CompoundFile container, CompoundFile.Storage storage) throws IOException {

@@ -28,10 +28,9 @@ final class SignedBinary {
   private static Embedder embedder() {
     return ServiceLoader.load(Embedder.class)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new FormatException(
-                    "signing an MSI needs the library deploy-admin: add it to the class path"));
+        .orElseThrow(() ->
+            new FormatException(
+                "signing an MSI needs the library deploy-admin: add it to the class path"));
   }
 
   /** Fills an empty file with the input, its signatures and a new one. */

@@ -125,11 +125,10 @@ final class TimestampClient {
           reply
               .location()
               .flatMap(at::redirected)
-              .orElseThrow(
-                  () ->
-                      lasting(
-                          via + "it redirects from https to http, or to no valid address",
-                          OTHER_AUTHORITY));
+              .orElseThrow(() ->
+                  lasting(
+                      via + "it redirects from https to http, or to no valid address",
+                      OTHER_AUTHORITY));
     }
     throw lasting("it redirects more than " + MAX_REDIRECTS + " times", OTHER_AUTHORITY);
   }

@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The parts of a result that cannot be derived from its input or request. Each part has been verified as far as it can be offline.
+ * The parts of a result that cannot be derived from its input or request. Each part has been
+ * verified as far as it can be offline.
  *
  * @param chain the signer's certificate first
  * @param values further options and state for {@code attach}

@@ -21,10 +21,9 @@ public record FoundSignature(
   /** Converts signatures that come with their input. An empty input counts as unknown. */
   public static List<FoundSignature> ofEnclosed(List<WithEvidence.SignedBytes> all) {
     return all.stream()
-        .map(
-            one ->
-                new FoundSignature(
-                    one.signature(), Optional.of(one.input()).filter(input -> input.length() > 0)))
+        .map(one ->
+            new FoundSignature(
+                one.signature(), Optional.of(one.input()).filter(input -> input.length() > 0)))
         .toList();
   }
 

@@ -26,14 +26,13 @@ public final class ApkSigning {
   /** Returns which of an APK's signatures the bytes look like, and whether more may follow. */
   public static Optional<String> describe(Octets content) {
     return scheme(content.toByteArray())
-        .map(
-            scheme ->
-                "This looks like scheme v%d of an Android APK. %s"
-                    .formatted(
-                        scheme,
-                        scheme == 4
-                            ? "It is the last scheme."
-                            : "Expect more requests: one for each further scheme in use, up to v4."));
+        .map(scheme ->
+            "This looks like scheme v%d of an Android APK. %s"
+                .formatted(
+                    scheme,
+                    scheme == 4
+                        ? "It is the last scheme."
+                        : "Expect more requests: one for each further scheme in use, up to v4."));
   }
 
   private static Optional<Integer> scheme(byte[] content) {

@@ -53,16 +53,15 @@ public final class FormatSigning {
     return Formats.all().stream()
         .filter(format -> format.name().equalsIgnoreCase(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new FormatException(
-                    "there is no format '%s'; the formats are %s"
-                        .formatted(
-                            Name.printable(name),
-                            Formats.all().stream()
-                                .map(SignatureFormat::name)
-                                .filter(known -> !known.equals(ONLY_VERIFIED))
-                                .collect(Collectors.joining(", ")))));
+        .orElseThrow(() ->
+            new FormatException(
+                "there is no format '%s'; the formats are %s"
+                    .formatted(
+                        Name.printable(name),
+                        Formats.all().stream()
+                            .map(SignatureFormat::name)
+                            .filter(known -> !known.equals(ONLY_VERIFIED))
+                            .collect(Collectors.joining(", ")))));
   }
 
   /**

@@ -55,9 +55,8 @@ public record KeyFacts(PublicKey publicKey, List<String> fingerprints) {
   public Optional<String> objection(Map<String, String> parameters) {
     return Optional.ofNullable(parameters.get(Terms.FINGERPRINT))
         .filter(stated -> !fingerprints.contains(stated))
-        .map(
-            stated ->
-                "the request states the OpenPGP fingerprint %s, and the key has %s"
-                    .formatted(PendingRequests.printable(stated), fingerprints.get(0)));
+        .map(stated ->
+            "the request states the OpenPGP fingerprint %s, and the key has %s"
+                .formatted(PendingRequests.printable(stated), fingerprints.get(0)));
   }
 }

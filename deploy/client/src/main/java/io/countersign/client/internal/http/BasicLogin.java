@@ -18,9 +18,8 @@ final class BasicLogin {
     String pair = login.contains(":") ? login : login + ":";
     return ESCAPE
         .matcher(new String(pair.getBytes(UTF_8), ISO_8859_1))
-        .replaceAll(
-            hex ->
-                Matcher.quoteReplacement(Character.toString(Integer.parseInt(hex.group(1), 16))));
+        .replaceAll(hex ->
+            Matcher.quoteReplacement(Character.toString(Integer.parseInt(hex.group(1), 16))));
   }
 
   /** Returns the header's value for a decoded login. */

@@ -37,12 +37,11 @@ public final class BoundedBody implements HttpResponse.BodySubscriber<Octets> {
   @Override
   public void onSubscribe(Flow.Subscription subscription) {
     CompletionStage<Octets> unused =
-        body.whenComplete(
-            (whole, failure) -> {
-              if (failure != null) {
-                subscription.cancel();
-              }
-            });
+        body.whenComplete((whole, failure) -> {
+          if (failure != null) {
+            subscription.cancel();
+          }
+        });
     subscription.request(Long.MAX_VALUE);
   }
 

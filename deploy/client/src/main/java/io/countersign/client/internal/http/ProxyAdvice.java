@@ -28,10 +28,9 @@ public final class ProxyAdvice {
     }
     int port = target.getPort() < 0 ? HTTPS_PORT : target.getPort();
     return proxyFor(target)
-        .map(
-            proxy ->
-                "check that the proxy %s runs, accepts your login and allows CONNECT to %s:%d"
-                    .formatted(proxy, target.getHost(), port));
+        .map(proxy ->
+            "check that the proxy %s runs, accepts your login and allows CONNECT to %s:%d"
+                .formatted(proxy, target.getHost(), port));
   }
 
   /** Returns the proxy that the environment names for the target, or else Java's. */

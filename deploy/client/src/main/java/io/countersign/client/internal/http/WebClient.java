@@ -153,15 +153,14 @@ public final class WebClient {
       CompletableFuture<HttpResponse<T>> call =
           used.http
               .sendAsync(withLogin(request), body)
-              .thenApply(
-                  response -> {
-                    used.answered = true;
-                    try {
-                      return admitted(response);
-                    } catch (ProxyException e) {
-                      throw new CompletionException(e);
-                    }
-                  });
+              .thenApply(response -> {
+                used.answered = true;
+                try {
+                  return admitted(response);
+                } catch (ProxyException e) {
+                  throw new CompletionException(e);
+                }
+              });
       return watched(call, used);
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
@@ -186,15 +185,14 @@ public final class WebClient {
           }
         };
     var unused =
-        call.whenComplete(
-            (response, failure) -> {
-              if (failure == null) {
-                result.complete(response);
-              } else {
-                renewIfSilent(used, failure);
-                result.completeExceptionally(failure);
-              }
-            });
+        call.whenComplete((response, failure) -> {
+          if (failure == null) {
+            result.complete(response);
+          } else {
+            renewIfSilent(used, failure);
+            result.completeExceptionally(failure);
+          }
+        });
     return result;
   }
 

@@ -232,13 +232,12 @@ final class JarManifest {
   /** Returns the digests in a section, by the name of the hash function. */
   private static Map<String, String> digests(Attributes attributes) {
     Map<String, String> found = new HashMap<>();
-    attributes.forEach(
-        (key, value) -> {
-          String name = key.toString().toUpperCase(Locale.ROOT);
-          if (name.endsWith("-DIGEST")) {
-            found.put(name.substring(0, name.length() - DIGEST.length()), value.toString());
-          }
-        });
+    attributes.forEach((key, value) -> {
+      String name = key.toString().toUpperCase(Locale.ROOT);
+      if (name.endsWith("-DIGEST")) {
+        found.put(name.substring(0, name.length() - DIGEST.length()), value.toString());
+      }
+    });
     return found;
   }
 
@@ -282,11 +281,10 @@ final class JarManifest {
     out.append(header(hash + "-Digest-Manifest", digest(manifest())));
     out.append(header(hash + "-Digest-Manifest-Main-Attributes", digest(latin1(main.text()))));
     out.append(END);
-    named.forEach(
-        (name, section) ->
-            out.append(header("Name", name))
-                .append(header(hash + DIGEST, digest(latin1(section.text()))))
-                .append(END));
+    named.forEach((name, section) ->
+        out.append(header("Name", name))
+            .append(header(hash + DIGEST, digest(latin1(section.text()))))
+            .append(END));
     return bounded(out.toString());
   }
 

@@ -36,10 +36,8 @@ final class JcaSettings {
         name ->
             present(given.get(name))
                 .or(() -> present(properties.apply("countersign.jca." + name)))
-                .or(
-                    () ->
-                        present(
-                            environment.apply("COUNTERSIGN_JCA_" + name.toUpperCase(Locale.ROOT))));
+                .or(() ->
+                    present(environment.apply("COUNTERSIGN_JCA_" + name.toUpperCase(Locale.ROOT))));
     return new ToolSettings(
         setting.apply("conf").map(Path::of).orElseGet(() -> localConf(properties, environment)),
         List.of(),

@@ -307,10 +307,9 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
     String saved = FormatText.of(Files.readAllBytes(file));
     if (saved
             .lines()
-            .filter(
-                line ->
-                    START.matcher(line.strip()).lookingAt()
-                        && line.indexOf('.') != line.lastIndexOf('.'))
+            .filter(line ->
+                START.matcher(line.strip()).lookingAt()
+                    && line.indexOf('.') != line.lastIndexOf('.'))
             .count()
         > 1) {
       throw DetachedSignatures.several("tokens");

@@ -93,10 +93,9 @@ public final class Terminal {
     }
     Suite suite =
         Suite.byId(id)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "unknown suite '%s': use %s".formatted(id, String.join(", ", SUITES))));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "unknown suite '%s': use %s".formatted(id, String.join(", ", SUITES))));
     if (byTicket && !suite.allowsTicket()) {
       throw new IllegalArgumentException(
           "anybody could forge a ticket in the suite " + id + ": use a licence or another suite");

@@ -341,9 +341,8 @@ public final class MinisignFormat implements SignatureFormat, RebuiltInput {
   private static byte[] id(SigningKey key) {
     return key.minisignId()
         .map(id -> Arrays.reverse(HexFormat.of().parseHex(id)))
-        .orElseGet(
-            () ->
-                Arrays.copyOf(Octets.of(raw(key.publicKey())).sha256().toByteArray(), Long.BYTES));
+        .orElseGet(() ->
+            Arrays.copyOf(Octets.of(raw(key.publicKey())).sha256().toByteArray(), Long.BYTES));
   }
 
   private static byte[] raw(PublicKey key) {

@@ -84,11 +84,10 @@ public record Adoption(OpenPgpCertificate certificate, SigningKey subkey) {
    */
   public Optional<byte[]> backSignature() {
     return bindings().stream()
-        .flatMap(
-            one ->
-                SelfSignatures.backSignature(
-                    one, certificate.primary().packet(), bound().orElseThrow().packet())
-                    .stream())
+        .flatMap(one ->
+            SelfSignatures.backSignature(
+                one, certificate.primary().packet(), bound().orElseThrow().packet())
+                .stream())
         .filter(back -> !SelfSignatures.usesSha1(back))
         .findFirst()
         .map(KeyPacket::encoded);
@@ -130,11 +129,10 @@ public record Adoption(OpenPgpCertificate certificate, SigningKey subkey) {
   private List<PGPSignature> bindings() {
     List<PGPSignature> all = new ArrayList<>();
     bound()
-        .ifPresent(
-            key ->
-                key.packet()
-                    .getSignaturesOfType(PGPSignature.SUBKEY_BINDING)
-                    .forEachRemaining(all::add));
+        .ifPresent(key ->
+            key.packet()
+                .getSignaturesOfType(PGPSignature.SUBKEY_BINDING)
+                .forEachRemaining(all::add));
     return all.stream().filter(Adoption::allowsSigning).toList();
   }
 }

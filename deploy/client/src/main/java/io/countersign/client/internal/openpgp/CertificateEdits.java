@@ -378,10 +378,9 @@ public record CertificateEdits(
   private static List<SignatureSubpacket> renewed(
       PGPSignature old, OpenPgpCertificate.Key key, Optional<Instant> end) {
     List<SignatureSubpacket> fields = new ArrayList<>(List.of(old.getHashedSubPackets().toArray()));
-    fields.removeIf(
-        one ->
-            NOT_COPIED.contains(one.getType())
-                || (one instanceof NotationData note && note.getNotationName().equals(SALT)));
+    fields.removeIf(one ->
+        NOT_COPIED.contains(one.getType())
+            || (one instanceof NotationData note && note.getNotationName().equals(SALT)));
     end.ifPresent(time -> fields.add(lifetime(key.created(), time)));
     return fields;
   }

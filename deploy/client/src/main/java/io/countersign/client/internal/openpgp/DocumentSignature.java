@@ -255,15 +255,14 @@ abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
   @Override
   public Optional<List<String>> describe(byte[] signingInput) {
     return ownTrailer(signingInput)
-        .map(
-            trailer -> {
-              List<String> lines = new ArrayList<>();
-              lines.add("an " + title);
-              lines.add("signing time: " + trailer.time());
-              lines.add("key fingerprint: " + OpenPgpKey.text(trailer.issuer()));
-              lines.addAll(shown(trailer.data(signingInput)));
-              return lines;
-            });
+        .map(trailer -> {
+          List<String> lines = new ArrayList<>();
+          lines.add("an " + title);
+          lines.add("signing time: " + trailer.time());
+          lines.add("key fingerprint: " + OpenPgpKey.text(trailer.issuer()));
+          lines.addAll(shown(trailer.data(signingInput)));
+          return lines;
+        });
   }
 
   private static List<String> shown(byte[] data) {

@@ -87,11 +87,10 @@ public record KeyCertificates(RingAccess access) {
    */
   public static OpenPgpCertificate.Key placeOf(SigningKey key, Octets file) {
     return proved(holding(key, file), key.publicKey())
-        .orElseThrow(
-            () ->
-                new FormatException(
-                    "key %s has not signed its OpenPGP certificate: run 'countersign key openpgp set %<s CERT --replace'"
-                        .formatted(key.name())));
+        .orElseThrow(() ->
+            new FormatException(
+                "key %s has not signed its OpenPGP certificate: run 'countersign key openpgp set %<s CERT --replace'"
+                    .formatted(key.name())));
   }
 
   private static OpenPgpCertificate holding(SigningKey key, Octets file) {

@@ -140,14 +140,13 @@ public record KeyCertification(SigningKey key, SignatureAlgorithm algorithm, Str
     return Trailer.ending(signingInput)
         .filter(trailer -> trailer.type() == PGPSignature.POSITIVE_CERTIFICATION)
         .flatMap(trailer -> fields(trailer.data(signingInput)))
-        .or(
-            () ->
-                Optional.of(
-                    List.of(
-                        "an OpenPGP signature over a key, of type 0x%02x"
-                            .formatted(Trailer.typeEnding(signingInput).orElseThrow()),
-                        "warning: Countersign does not make such requests. It may revoke this"
-                            + " key, or let another key sign in its name")));
+        .or(() ->
+            Optional.of(
+                List.of(
+                    "an OpenPGP signature over a key, of type 0x%02x"
+                        .formatted(Trailer.typeEnding(signingInput).orElseThrow()),
+                    "warning: Countersign does not make such requests. It may revoke this"
+                        + " key, or let another key sign in its name")));
   }
 
   private static Optional<List<String>> fields(byte[] data) {

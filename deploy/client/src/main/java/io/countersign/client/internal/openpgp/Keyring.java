@@ -40,10 +40,9 @@ public record Keyring(List<OpenPgpCertificate> certificates) {
     Optional<String> lapse(Instant now) {
       Instant start = Collections.max(List.of(key.created(), certificate.primary().created()));
       return key.lapse(now)
-          .or(
-              () ->
-                  Optional.of("is valid only from " + start + " (check this machine's clock)")
-                      .filter(why -> start.isAfter(now)));
+          .or(() ->
+              Optional.of("is valid only from " + start + " (check this machine's clock)")
+                  .filter(why -> start.isAfter(now)));
     }
 
     String name() {
@@ -162,24 +161,19 @@ public record Keyring(List<OpenPgpCertificate> certificates) {
     return issuers()
         .filter(known -> Signatures.names(one, known.key().packet()))
         .findFirst()
-        .map(
-            known ->
-                known.name()
-                    + ", which lacks the signing flag, a self-signature or its back-signature")
-        .or(
-            () ->
-                issuers()
-                    .filter(
-                        known ->
-                            known.key().material().orElse(null) instanceof RSAPublicKey rsa
-                                && Signatures.isMadeBy(rsa, one))
-                    .findFirst()
-                    .map(
-                        known ->
-                            named
-                                + ", which has the numbers of "
-                                + known.name()
-                                + " but another fingerprint, so gpg and apt reject it"))
+        .map(known ->
+            known.name() + ", which lacks the signing flag, a self-signature or its back-signature")
+        .or(() ->
+            issuers()
+                .filter(known ->
+                    known.key().material().orElse(null) instanceof RSAPublicKey rsa
+                        && Signatures.isMadeBy(rsa, one))
+                .findFirst()
+                .map(known ->
+                    named
+                        + ", which has the numbers of "
+                        + known.name()
+                        + " but another fingerprint, so gpg and apt reject it"))
         .orElse(named);
   }
 }

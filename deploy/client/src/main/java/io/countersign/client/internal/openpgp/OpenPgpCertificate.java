@@ -144,9 +144,8 @@ public final class OpenPgpCertificate {
     List<KeyPacket> packets = KeyPacket.split(file);
     if (DetachedSignatures.text(file).contains("BEGIN PGP PRIVATE KEY")
         || packets.stream()
-            .anyMatch(
-                one ->
-                    one.tag() == PacketTags.SECRET_KEY || one.tag() == PacketTags.SECRET_SUBKEY)) {
+            .anyMatch(one ->
+                one.tag() == PacketTags.SECRET_KEY || one.tag() == PacketTags.SECRET_SUBKEY)) {
       throw new FormatException("the file holds a secret key: give what 'gpg --export' writes");
     }
     List<CertificateParts> all = CertificateParts.of(packets);
@@ -211,17 +210,16 @@ public final class OpenPgpCertificate {
   private void addSubkey(KeyPacket part) {
     PGPPublicKey key = ring.getPublicKey(part.key().orElseThrow().getFingerprint());
     binding(part)
-        .ifPresent(
-            one ->
-                keys.add(
-                    new Key(
-                        key,
-                        Optional.of(one),
-                        primary().binding().isPresent()
-                            && maySign(List.of(one))
-                            && parts.isAgreed(part, one),
-                        earlier(expiry(key, List.of(one)), primary().expires()),
-                        revocation(part).or(primary()::revocation))));
+        .ifPresent(one ->
+            keys.add(
+                new Key(
+                    key,
+                    Optional.of(one),
+                    primary().binding().isPresent()
+                        && maySign(List.of(one))
+                        && parts.isAgreed(part, one),
+                    earlier(expiry(key, List.of(one)), primary().expires()),
+                    revocation(part).or(primary()::revocation))));
   }
 
   private Optional<PGPSignature> binding(KeyPacket part) {
@@ -312,11 +310,10 @@ public final class OpenPgpCertificate {
     return userIds.stream()
         .filter(one -> one.text().equals(text))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new FormatException(
-                    "key %s has no such user ID, or has revoked it: give one in full, as 'gpg --show-keys' prints it"
-                        .formatted(primary().fingerprint())));
+        .orElseThrow(() ->
+            new FormatException(
+                "key %s has no such user ID, or has revoked it: give one in full, as 'gpg --show-keys' prints it"
+                    .formatted(primary().fingerprint())));
   }
 
   /** Returns the newest self-signature or revocation of a user ID. */

@@ -50,13 +50,12 @@ public record OutsideSubkey(PGPPublicKey packet, int uses, Optional<Octets> back
         keys.stream()
             .filter(one -> one.fingerprint().equals(fingerprint))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new FormatException(
-                        "the file has no key %s: compare that fingerprint with its owner's. It has %s"
-                            .formatted(
-                                fingerprint,
-                                keys.stream().map(OpenPgpCertificate.Key::fingerprint).toList())));
+            .orElseThrow(() ->
+                new FormatException(
+                    "the file has no key %s: compare that fingerprint with its owner's. It has %s"
+                        .formatted(
+                            fingerprint,
+                            keys.stream().map(OpenPgpCertificate.Key::fingerprint).toList())));
     CertificateEdits.requireUnrevoked(key);
     PGPPublicKey packet = asSubkey(key.packet().getPublicKeyPacket().getEncodedContents());
     return new OutsideSubkey(packet, usesOf(key), backSignatureIn(file, primary, packet));
@@ -115,11 +114,10 @@ public record OutsideSubkey(PGPPublicKey packet, int uses, Optional<Octets> back
    */
   public byte[] offeredBackSignature() {
     return backSignature
-        .orElseThrow(
-            () ->
-                new FormatException(
-                    "the file has no back-signature by key %s for this primary key: have its owner run 'countersign key openpgp offer FILE %<s -o offer.asc' on the published key"
-                        .formatted(fingerprint())))
+        .orElseThrow(() ->
+            new FormatException(
+                "the file has no back-signature by key %s for this primary key: have its owner run 'countersign key openpgp offer FILE %<s -o offer.asc' on the published key"
+                    .formatted(fingerprint())))
         .toByteArray();
   }
 

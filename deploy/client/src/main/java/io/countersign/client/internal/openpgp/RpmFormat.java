@@ -184,9 +184,8 @@ public final class RpmFormat extends DocumentSignature {
   @Override
   public Optional<List<String>> describe(byte[] signingInput) {
     return ownTrailer(signingInput)
-        .flatMap(
-            trailer ->
-                RpmHeader.of(trailer.data(signingInput)).map(header -> lines(header, trailer)));
+        .flatMap(trailer ->
+            RpmHeader.of(trailer.data(signingInput)).map(header -> lines(header, trailer)));
   }
 
   private static List<String> lines(RpmHeader header, Trailer trailer) {

@@ -109,10 +109,8 @@ final class SelfSignatures {
     return Stream.of(self.getHashedSubPackets().getSubpackets(REVOCATION_KEY))
         .map(SignatureSubpacket::getData)
         .filter(named -> named.length > 2)
-        .anyMatch(
-            named ->
-                Arrays.equals(
-                    Arrays.copyOfRange(named, 2, named.length), revoker.getFingerprint()));
+        .anyMatch(named ->
+            Arrays.equals(Arrays.copyOfRange(named, 2, named.length), revoker.getFingerprint()));
   }
 
   private static boolean verifies(PGPSignature one, PGPPublicKey signer, Check check) {

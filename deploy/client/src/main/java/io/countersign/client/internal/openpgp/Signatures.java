@@ -151,10 +151,9 @@ final class Signatures {
         key instanceof RSAPublicKey rsa
             ? all.stream().filter(one -> isMadeBy(rsa, one))
             : all.stream()
-                .filter(
-                    one ->
-                        one.getKeyAlgorithm() == PublicKeyAlgorithmTags.EDDSA_LEGACY
-                            || one.getKeyAlgorithm() == PublicKeyAlgorithmTags.Ed25519);
+                .filter(one ->
+                    one.getKeyAlgorithm() == PublicKeyAlgorithmTags.EDDSA_LEGACY
+                        || one.getKeyAlgorithm() == PublicKeyAlgorithmTags.Ed25519);
     FormatException failure =
         new FormatException(
             FormatException.Kind.WRONG_KEY,

@@ -74,11 +74,10 @@ record Trailer(int type, SignatureAlgorithm algorithm, Instant time, Octets issu
     Octets issuer =
         Octets.of(Arrays.copyOfRange(found, ISSUER_OFFSET, ISSUER_OFFSET + FINGERPRINT_BYTES));
     return algorithm(found[HASH_OFFSET])
-        .map(
-            rsa ->
-                found[HASH_OFFSET - 1] == PublicKeyAlgorithmTags.EDDSA_LEGACY
-                    ? SignatureAlgorithm.ED25519
-                    : rsa)
+        .map(rsa ->
+            found[HASH_OFFSET - 1] == PublicKeyAlgorithmTags.EDDSA_LEGACY
+                ? SignatureAlgorithm.ED25519
+                : rsa)
         .map(algorithm -> new Trailer(found[1] & 0xff, algorithm, time, issuer))
         .filter(trailer -> Arrays.equals(trailer.bytes(), found));
   }

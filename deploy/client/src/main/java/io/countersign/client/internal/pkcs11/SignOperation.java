@@ -75,12 +75,11 @@ final class SignOperation {
   SignOperation(ToolKey key, long mechanismType, byte[] parameter) throws TokenException {
     Mechanism mechanism =
         Mechanism.of(mechanismType)
-            .orElseThrow(
-                () ->
-                    new TokenException(
-                        ReturnValue.MECHANISM_INVALID,
-                        "mechanism 0x%x is not supported: use PKCS#1 v1.5 or PSS with SHA-256, SHA-384 or SHA-512"
-                            .formatted(mechanismType)));
+            .orElseThrow(() ->
+                new TokenException(
+                    ReturnValue.MECHANISM_INVALID,
+                    "mechanism 0x%x is not supported: use PKCS#1 v1.5 or PSS with SHA-256, SHA-384 or SHA-512"
+                        .formatted(mechanismType)));
     if (!mechanism.fits(key)) {
       throw new TokenException(
           ReturnValue.KEY_TYPE_INCONSISTENT,

@@ -216,11 +216,10 @@ public final class RpmPackage {
           signatures
               .text(OPENPGP, TagTable.STRINGS)
               .map(all -> Arrays.stream(all.split("\0", -1)).map(Base64.getMimeDecoder()::decode))
-              .orElseGet(
-                  () ->
-                      Stream.of(RSA, DSA)
-                          .flatMap(tag -> signatures.get(tag, TagTable.BINARY).stream())
-                          .map(Value::bytes));
+              .orElseGet(() ->
+                  Stream.of(RSA, DSA)
+                      .flatMap(tag -> signatures.get(tag, TagTable.BINARY).stream())
+                      .map(Value::bytes));
       return org.bouncycastle.util.Arrays.concatenate(packets.toArray(byte[][]::new));
     } catch (IllegalArgumentException | FormatException e) {
       throw damaged(file, "its signatures are malformed");

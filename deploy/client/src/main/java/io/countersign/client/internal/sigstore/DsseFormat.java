@@ -109,16 +109,15 @@ public final class DsseFormat extends JsonFormat {
     StringJoiner line = new StringJoiner(" ").add("artifact");
     digests
         .properties()
-        .forEach(
-            one -> {
-              String digest = one.getValue().asText();
-              require(
-                  one.getKey().matches("[\\w-]+")
-                      && one.getValue().isTextual()
-                      && digest.matches(one.getKey().equals("sha256") ? "[0-9a-f]{64}" : "\\S+"),
-                  "a subject's digest is malformed");
-              line.add(line(one.getKey() + ":" + digest));
-            });
+        .forEach(one -> {
+          String digest = one.getValue().asText();
+          require(
+              one.getKey().matches("[\\w-]+")
+                  && one.getValue().isTextual()
+                  && digest.matches(one.getKey().equals("sha256") ? "[0-9a-f]{64}" : "\\S+"),
+              "a subject's digest is malformed");
+          line.add(line(one.getKey() + ":" + digest));
+        });
     return line.add(line(field(subject, "name").asText())).toString();
   }
 

@@ -158,11 +158,10 @@ abstract class JsonFormat implements SignatureFormat, RebuiltInput {
   JsonNode field(JsonNode object, String name) {
     object
         .fieldNames()
-        .forEachRemaining(
-            other ->
-                require(
-                    other.equals(name) || !other.equalsIgnoreCase(name),
-                    "it spells '" + name + "' in another case"));
+        .forEachRemaining(other ->
+            require(
+                other.equals(name) || !other.equalsIgnoreCase(name),
+                "it spells '" + name + "' in another case"));
     return object.path(name);
   }
 
@@ -193,14 +192,12 @@ abstract class JsonFormat implements SignatureFormat, RebuiltInput {
   static List<RebuiltInput.Signed> signedBy(byte[] message, List<Octets> values) {
     Map<SignatureAlgorithm, ToBeSigned> inputs = new EnumMap<>(SignatureAlgorithm.class);
     return values.stream()
-        .map(
-            value ->
-                new RebuiltInput.Signed(
-                    inputs.computeIfAbsent(
-                        value.length() == ED25519_BYTES ? SignatureAlgorithm.ED25519 : RSA,
-                        algorithm ->
-                            ToBeSigned.of("signature", Purposes.DOCUMENT, algorithm, message)),
-                    value))
+        .map(value ->
+            new RebuiltInput.Signed(
+                inputs.computeIfAbsent(
+                    value.length() == ED25519_BYTES ? SignatureAlgorithm.ED25519 : RSA,
+                    algorithm -> ToBeSigned.of("signature", Purposes.DOCUMENT, algorithm, message)),
+                value))
         .toList();
   }
 

@@ -271,9 +271,8 @@ public final class SshSigFormat implements FromDigest, RebuiltInput {
             .orElseThrow(() -> unsupported("its hash function is not sha256 or sha512"));
     Hash scheme =
         Hash.find(one -> one.signatureLabel.equals(found.algorithm()))
-            .orElseThrow(
-                () ->
-                    unsupported("its algorithm is not rsa-sha2-256, rsa-sha2-512 or ssh-ed25519"));
+            .orElseThrow(() ->
+                unsupported("its algorithm is not rsa-sha2-256, rsa-sha2-512 or ssh-ed25519"));
     return ToBeSigned.of(
         name(),
         Purposes.DOCUMENT,
@@ -322,12 +321,11 @@ public final class SshSigFormat implements FromDigest, RebuiltInput {
   @Override
   public Optional<List<String>> describe(byte[] signingInput) {
     return Message.parse(signingInput)
-        .map(
-            message ->
-                List.of(
-                    "an SSH signature of a file: check your own copy with --document FILE",
-                    message.hash().label + " of the file: " + message.digest().hex(),
-                    "namespace: " + message.namespace()));
+        .map(message ->
+            List.of(
+                "an SSH signature of a file: check your own copy with --document FILE",
+                message.hash().label + " of the file: " + message.digest().hex(),
+                "namespace: " + message.namespace()));
   }
 
   @Override

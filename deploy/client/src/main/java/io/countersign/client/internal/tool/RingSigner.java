@@ -99,10 +99,9 @@ public final class RingSigner implements ToolSigner, AutoCloseable {
     List<ToolKey> keys =
         usable.stream()
             .filter(key -> settings.keys().isEmpty() || settings.keys().contains(key.name()))
-            .map(
-                key ->
-                    new ToolKey(
-                        key.name(), key.verificationKey(), chains.of(key.verificationKey(), now)))
+            .map(key ->
+                new ToolKey(
+                    key.name(), key.verificationKey(), chains.of(key.verificationKey(), now)))
             .toList();
     if (settings.certificates().isPresent()
         && keys.stream().allMatch(key -> key.chain().isEmpty())) {

@@ -50,11 +50,10 @@ public final class Hocon {
     undecodedLines(config.root())
         .sorted()
         .distinct()
-        .forEach(
-            line ->
-                problems.accept(
-                    "line %d is in another encoding, such as Windows-1252: save the file as UTF-8"
-                        .formatted(line)));
+        .forEach(line ->
+            problems.accept(
+                "line %d is in another encoding, such as Windows-1252: save the file as UTF-8"
+                    .formatted(line)));
     return config;
   }
 
@@ -65,11 +64,9 @@ public final class Hocon {
     }
     if (value instanceof ConfigObject object) {
       return object.entrySet().stream()
-          .flatMapToInt(
-              one ->
-                  IntStream.concat(
-                      lineIfUndecoded(one.getKey(), one.getValue()),
-                      undecodedLines(one.getValue())));
+          .flatMapToInt(one ->
+              IntStream.concat(
+                  lineIfUndecoded(one.getKey(), one.getValue()), undecodedLines(one.getValue())));
     }
     return lineIfUndecoded(String.valueOf(value.unwrapped()), value);
   }

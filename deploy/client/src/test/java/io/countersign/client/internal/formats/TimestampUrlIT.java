@@ -203,13 +203,12 @@ class TimestampUrlIT {
           }
         };
     String address =
-        serve(
-            exchange -> {
-              exchange.getResponseHeaders().set("Retry-After", "100");
-              List.of(status(429), status(503), status(502), stamping(PKCS1))
-                  .get(pauses.size())
-                  .handle(exchange);
-            });
+        serve(exchange -> {
+          exchange.getResponseHeaders().set("Retry-After", "100");
+          List.of(status(429), status(503), status(502), stamping(PKCS1))
+              .get(pauses.size())
+              .handle(exchange);
+        });
     TimestampRetries.Step step = () -> rehearse(stamped(CMS, "http://" + address), jar());
 
     assertThatThrownBy(
@@ -261,12 +260,11 @@ class TimestampUrlIT {
   void aLoginFollowsARedirectOnlyWithinItsOrigin() throws IOException {
     String elsewhere = serve(stamping(PKCS1));
     String first =
-        serve(
-            exchange ->
-                (exchange.getRequestURI().getPath().equals("/moved")
-                        ? redirect(307, "http://" + elsewhere + "/")
-                        : redirect(301, "/moved"))
-                    .handle(exchange));
+        serve(exchange ->
+            (exchange.getRequestURI().getPath().equals("/moved")
+                    ? redirect(307, "http://" + elsewhere + "/")
+                    : redirect(301, "/moved"))
+                .handle(exchange));
 
     rehearse(stamped(CMS, "HTTP://ada:p@ss+%2Fé@" + first), jar());
 

@@ -62,13 +62,12 @@ class BoundedBodyIT {
 
   @Test
   void aHeadThatIsNoneFailsAsTheNetworkDoes() {
-    assertThatThrownBy(
-            () ->
-                answered(
-                    "many",
-                    "",
-                    (client, request) ->
-                        new WebClient(Duration.ofMinutes(1)).exchange(request, 4).body()))
+    assertThatThrownBy(() ->
+            answered(
+                "many",
+                "",
+                (client, request) ->
+                    new WebClient(Duration.ofMinutes(1)).exchange(request, 4).body()))
         .hasCauseInstanceOf(IOException.class);
   }
 

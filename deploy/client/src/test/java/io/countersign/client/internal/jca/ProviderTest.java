@@ -170,13 +170,11 @@ class ProviderTest {
             "wait=0", "1 second to 1 day",
             "wait=soon", "not a duration",
             "conf=missing.conf", "missing.conf does not exist")
-        .forEach(
-            (argument, message) ->
-                assertThatThrownBy(
-                        () ->
-                            KeyStore.getInstance("COUNTERSIGN", provider.configure(argument))
-                                .load(null, null))
-                    .isInstanceOf(IOException.class)
-                    .hasMessageContaining(message));
+        .forEach((argument, message) ->
+            assertThatThrownBy(() ->
+                    KeyStore.getInstance("COUNTERSIGN", provider.configure(argument))
+                        .load(null, null))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining(message));
   }
 }

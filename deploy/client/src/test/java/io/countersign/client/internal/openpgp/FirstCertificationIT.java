@@ -75,10 +75,9 @@ class FirstCertificationIT {
                 Arrays.copyOf(whole, whole.length - trailer),
                 List.of(new KeyExpirationTime(false, 86_400)))
             .toBeSigned("expire");
-    assertThatThrownBy(
-            () ->
-                KeySignatures.requireGrantable(
-                    MADE.ring(), request(first.name(), bytes), bytes.content()))
+    assertThatThrownBy(() ->
+            KeySignatures.requireGrantable(
+                MADE.ring(), request(first.name(), bytes), bytes.content()))
         .hasMessageContaining("no grant covers");
   }
 

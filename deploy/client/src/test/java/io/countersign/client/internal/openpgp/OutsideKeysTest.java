@@ -175,11 +175,10 @@ class OutsideKeysTest {
     assertThat(key.getSignaturesForID("Work"))
         .toIterable()
         .filteredOn(one -> one.getKeyID() != key.getKeyID())
-        .allSatisfy(
-            one -> {
-              one.init(new BcPGPContentVerifierBuilderProvider(), own.primary().packet());
-              assertThat(one.verifyCertification("Work", key)).isTrue();
-            })
+        .allSatisfy(one -> {
+          one.init(new BcPGPContentVerifierBuilderProvider(), own.primary().packet());
+          assertThat(one.verifyCertification("Work", key)).isTrue();
+        })
         .extracting(Signatures::end)
         .containsExactly(NOW.plusSeconds(86_400), Instant.MAX);
   }
@@ -194,9 +193,8 @@ class OutsideKeysTest {
     assertThatThrownBy(
             () -> new ThirdPartyCertification(own.encoded(), List.of()).edits(edits(), NEVER))
         .hasMessageContaining("same key");
-    assertThatThrownBy(
-            () ->
-                new ThirdPartyCertification(Arrays.concatenate(expired, own.encoded()), List.of()))
+    assertThatThrownBy(() ->
+            new ThirdPartyCertification(Arrays.concatenate(expired, own.encoded()), List.of()))
         .hasMessageContaining("several keys");
   }
 }

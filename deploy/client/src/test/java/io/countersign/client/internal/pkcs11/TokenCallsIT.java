@@ -208,11 +208,10 @@ class TokenCallsIT {
     }
     assertThat(asked)
         .hasSize(2)
-        .allSatisfy(
-            message -> {
-              assertThat(message.algorithm().label()).isEqualTo("Ed25519");
-              assertThat(message.content()).contains(Octets.of(TEXT));
-            });
+        .allSatisfy(message -> {
+          assertThat(message.algorithm().label()).isEqualTo("Ed25519");
+          assertThat(message.content()).contains(Octets.of(TEXT));
+        });
   }
 
   @Test

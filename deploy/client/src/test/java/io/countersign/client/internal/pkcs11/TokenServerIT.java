@@ -49,11 +49,10 @@ class TokenServerIT {
   private TokenServer serve(UserPrincipal admitted) throws IOException {
     TokenServer server = listen(directory.resolve("a b/socket"));
     FutureTask<Boolean> serving =
-        new FutureTask<>(
-            () -> {
-              server.serve(admitted);
-              return true;
-            });
+        new FutureTask<>(() -> {
+          server.serve(admitted);
+          return true;
+        });
     new Thread(serving).start();
     open.add(serving::get);
     return server;

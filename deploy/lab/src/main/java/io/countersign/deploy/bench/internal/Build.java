@@ -50,9 +50,8 @@ public record Build(String label, Path launcher) {
     return Optional.of(launcher)
         .filter(path -> path.endsWith(IN_SOURCES))
         .map(path -> path.resolve("../../..").normalize())
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "this measurement needs the sources: run " + IN_SOURCES + " of a source tree"));
+        .orElseThrow(() ->
+            new IOException(
+                "this measurement needs the sources: run " + IN_SOURCES + " of a source tree"));
   }
 }

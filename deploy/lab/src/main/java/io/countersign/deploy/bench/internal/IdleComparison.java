@@ -78,19 +78,17 @@ public final class IdleComparison implements Comparison.Part {
 
   private static Map<Role, Use> spent(Map<Role, ProcessCosts> roles) {
     Map<Role, Use> spent = new EnumMap<>(Role.class);
-    roles.forEach(
-        (role, nodes) ->
-            spent.put(role, new Use(nodes.processes().size(), nodes.cpuMilliseconds())));
+    roles.forEach((role, nodes) ->
+        spent.put(role, new Use(nodes.processes().size(), nodes.cpuMilliseconds())));
     return spent;
   }
 
   void add(Build build, double seconds, Map<Role, Use> used, double supervisorMillis) {
     double onePercent = seconds * 10;
-    used.forEach(
-        (role, use) ->
-            perNode
-                .computeIfAbsent(role, unused -> new Samples(UNIT))
-                .add(build, use.millis / use.nodes / onePercent));
+    used.forEach((role, use) ->
+        perNode
+            .computeIfAbsent(role, unused -> new Samples(UNIT))
+            .add(build, use.millis / use.nodes / onePercent));
     double all =
         (used.values().stream().mapToDouble(Use::millis).sum() + supervisorMillis) / onePercent;
     whole.add(build, all);
@@ -101,14 +99,13 @@ public final class IdleComparison implements Comparison.Part {
   public List<Row> rows(Build own, Build other) {
     List<Row> rows = new ArrayList<>();
     rows.add(whole.row(Goal.IDLE, "CPU of an idle ring", own, other, ""));
-    perNode.forEach(
-        (role, samples) ->
-            rows.add(
-                Row.reported(
-                    "CPU of an idle node, role " + role.label(),
-                    samples.median(own),
-                    "%",
-                    samples.describe(own, other))));
+    perNode.forEach((role, samples) ->
+        rows.add(
+            Row.reported(
+                "CPU of an idle node, role " + role.label(),
+                samples.median(own),
+                "%",
+                samples.describe(own, other))));
     return rows;
   }
 }

@@ -70,9 +70,8 @@ public record SerialWork(Map<String, Double> stages, int samples) {
     Map<String, Double> earlier = cpuByThread(before);
     Map<String, Double> pools = new HashMap<>();
     cpuByThread(after)
-        .forEach(
-            (thread, cpu) ->
-                pools.merge(pool(thread), cpu - earlier.getOrDefault(thread, 0.0), Double::sum));
+        .forEach((thread, cpu) ->
+            pools.merge(pool(thread), cpu - earlier.getOrDefault(thread, 0.0), Double::sum));
     pools
         .entrySet()
         .removeIf(pool -> IGNORED.matcher(pool.getKey()).matches() || pool.getValue() <= 0);
@@ -85,11 +84,10 @@ public record SerialWork(Map<String, Double> stages, int samples) {
                     thread -> pool(thread.name()),
                     Collectors.mapping(SerialWork::stage, Collectors.toList())));
     Map<String, Double> stages = new HashMap<>();
-    pools.forEach(
-        (pool, cpu) -> {
-          List<String> parts = seen.getOrDefault(pool, List.of(stageOfPool(pool)));
-          parts.forEach(part -> stages.merge(part, cpu / signatures / parts.size(), Double::sum));
-        });
+    pools.forEach((pool, cpu) -> {
+      List<String> parts = seen.getOrDefault(pool, List.of(stageOfPool(pool)));
+      parts.forEach(part -> stages.merge(part, cpu / signatures / parts.size(), Double::sum));
+    });
     return new SerialWork(stages, seen.values().stream().mapToInt(List::size).sum());
   }
 

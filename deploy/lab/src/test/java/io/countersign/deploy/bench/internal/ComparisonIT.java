@@ -90,9 +90,8 @@ class ComparisonIT {
   /** An orphan that was killed stays a zombie where nothing reaps it, so it has no command line. */
   private void assertAllEnded() throws Exception {
     for (String pid : logged("pids")) {
-      await(
-          () ->
-              ProcessHandle.of(Long.parseLong(pid)).flatMap(one -> one.info().command()).isEmpty());
+      await(() ->
+          ProcessHandle.of(Long.parseLong(pid)).flatMap(one -> one.info().command()).isEmpty());
     }
   }
 
@@ -139,9 +138,8 @@ class ComparisonIT {
         .isEqualTo("old up, new up, new up --one-process, new up, new up --one-process, old up");
     assertThat(rows)
         .hasSize(2)
-        .allSatisfy(
-            row ->
-                assertThat(row.detail()).matches("new .* median of 2 .*; old .* median of 2 .*"));
+        .allSatisfy(row ->
+            assertThat(row.detail()).matches("new .* median of 2 .*; old .* median of 2 .*"));
   }
 
   @Test

@@ -36,11 +36,10 @@ public final class PeopleRisks {
                         .formatted(people.size() - needed + 1)));
     PlanAccess.of(plan).policy().requesters().stream()
         .filter(requester -> !requester.person().isEmpty() && left == QUORUM)
-        .forEach(
-            requester ->
-                lines.add(
-                    "  %s does not count for the requests of %s, which wait until any other card is replaced: a fourth person avoids that"
-                        .formatted(requester.person(), requester.name())));
+        .forEach(requester ->
+            lines.add(
+                "  %s does not count for the requests of %s, which wait until any other card is replaced: a fourth person avoids that"
+                    .formatted(requester.person(), requester.name())));
     for (Plan.Seat requester : plan.seats(Role.REQUESTER)) {
       lines.add("IF THE MACHINE OF THE REQUESTER %s IS LOST".formatted(requester.name()));
       lines.add(

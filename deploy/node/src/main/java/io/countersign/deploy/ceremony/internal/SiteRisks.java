@@ -28,11 +28,10 @@ public record SiteRisks(Plan plan) {
 
   private void paragraphs(String heading, Function<String, List<String>> of, List<String> lines) {
     grouped(Sites.names(plan), of, site -> site)
-        .forEach(
-            (consequences, sites) -> {
-              lines.add(heading.formatted(String.join(" OR ", sites)));
-              consequences.forEach(one -> lines.add("  " + one));
-            });
+        .forEach((consequences, sites) -> {
+          lines.add(heading.formatted(String.join(" OR ", sites)));
+          consequences.forEach(one -> lines.add("  " + one));
+        });
   }
 
   private List<String> loss(String site) {
@@ -113,13 +112,9 @@ public record SiteRisks(Plan plan) {
   private List<String> keys(Function<PlanKey, String> fate) {
     List<String> lines = new ArrayList<>();
     grouped(plan.keys(), fate, PlanKey::name)
-        .forEach(
-            (text, keys) ->
-                lines.add(
-                    Plural.form(keys.size(), "key ", "keys ")
-                        + String.join(", ", keys)
-                        + ": "
-                        + text));
+        .forEach((text, keys) ->
+            lines.add(
+                Plural.form(keys.size(), "key ", "keys ") + String.join(", ", keys) + ": " + text));
     return lines;
   }
 
@@ -130,9 +125,8 @@ public record SiteRisks(Plan plan) {
   private static <T, K> Map<K, List<String>> grouped(
       List<T> all, Function<T, K> by, Function<T, String> name) {
     Map<K, List<String>> groups = new LinkedHashMap<>();
-    all.forEach(
-        one ->
-            groups.computeIfAbsent(by.apply(one), key -> new ArrayList<>()).add(name.apply(one)));
+    all.forEach(one ->
+        groups.computeIfAbsent(by.apply(one), key -> new ArrayList<>()).add(name.apply(one)));
     return groups;
   }
 }

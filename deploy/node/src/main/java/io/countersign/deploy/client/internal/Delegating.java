@@ -78,9 +78,8 @@ public record Delegating(Ring ring, ApproverCard card, Inbox inbox, InstantSourc
     // One that is used up is tried last. Its node repeats the last use, or says why not.
     List<DelegationView> given =
         listed().stream()
-            .filter(
-                view ->
-                    view.principal().equals(principal) && view.delegates().contains(card.name()))
+            .filter(view ->
+                view.principal().equals(principal) && view.delegates().contains(card.name()))
             .toList();
     String state =
         given.stream().anyMatch(view -> view.empowers(card.name()))

@@ -42,11 +42,10 @@ public record HeldAt(String node, String address, String tlsKey, String identity
     Ring.Party party =
         ring.party(node)
             .filter(one -> one.role() == Role.AGENTS && !one.revoked())
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "ring %s has no approvers' node '%s': see 'countersign member list'"
-                            .formatted(ring.name(), Name.printable(node))));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "ring %s has no approvers' node '%s': see 'countersign member list'"
+                        .formatted(ring.name(), Name.printable(node))));
     return new HeldAt(
         node,
         address,

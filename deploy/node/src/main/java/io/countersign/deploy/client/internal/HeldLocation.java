@@ -149,14 +149,13 @@ public final class HeldLocation implements CardLocation {
 
   /** Stores where a node's service is, in place of what the file said of that node. */
   public void learn(HeldAt at) {
-    update(
-        old ->
-            old.with(
-                Stream.concat(
-                        old.services().stream().filter(one -> !one.node().equals(at.node())),
-                        Stream.of(at))
-                    .toList(),
-                old.card()));
+    update(old ->
+        old.with(
+            Stream.concat(
+                    old.services().stream().filter(one -> !one.node().equals(at.node())),
+                    Stream.of(at))
+                .toList(),
+            old.card()));
   }
 
   private Content read() {

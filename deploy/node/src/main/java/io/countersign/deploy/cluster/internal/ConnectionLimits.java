@@ -58,11 +58,10 @@ public final class ConnectionLimits {
   /** Applies the limits to the connection for which Akka is creating this server engine. */
   public SSLEngine admit(SSLEngine engine) {
     return TlsConnection.current()
-        .<SSLEngine>map(
-            connection -> {
-              accepted(connection);
-              return new ReportingEngine(engine, connection);
-            })
+        .<SSLEngine>map(connection -> {
+          accepted(connection);
+          return new ReportingEngine(engine, connection);
+        })
         .orElse(engine);
   }
 

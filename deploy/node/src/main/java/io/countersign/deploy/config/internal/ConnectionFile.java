@@ -53,14 +53,13 @@ public record ConnectionFile(
   public static ConnectionFile of(Ring ring, List<ClientConfig.Coordinator> coordinators) {
     List<Coordinator> pinned =
         coordinators.stream()
-            .flatMap(
-                one ->
-                    ring
-                        .party(one.name())
-                        .filter(party -> !party.revoked() && !ring.isShutOut(party))
-                        .stream()
-                        .map(party -> Octets.of(party.tls().getPublicKey().getEncoded()).sha256())
-                        .map(key -> new Coordinator(one.name(), one.api(), key)))
+            .flatMap(one ->
+                ring
+                    .party(one.name())
+                    .filter(party -> !party.revoked() && !ring.isShutOut(party))
+                    .stream()
+                    .map(party -> Octets.of(party.tls().getPublicKey().getEncoded()).sha256())
+                    .map(key -> new Coordinator(one.name(), one.api(), key)))
             .toList();
     return new ConnectionFile(
         ring.name(),
@@ -75,13 +74,12 @@ public record ConnectionFile(
   public String text() {
     String entries =
         coordinators.stream()
-            .map(
-                one ->
-                    "  {\n    name = \"%s\"\n    api = %s\n    tls-key = \"%s\"\n  }\n"
-                        .formatted(
-                            one.name(),
-                            ConfigUtil.quoteString(one.api().toString()),
-                            one.tlsKey().hex()))
+            .map(one ->
+                "  {\n    name = \"%s\"\n    api = %s\n    tls-key = \"%s\"\n  }\n"
+                    .formatted(
+                        one.name(),
+                        ConfigUtil.quoteString(one.api().toString()),
+                        one.tlsKey().hex()))
             .collect(Collectors.joining());
     return String.join(
         "\n",

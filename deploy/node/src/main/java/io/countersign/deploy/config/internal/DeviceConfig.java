@@ -50,8 +50,7 @@ public record DeviceConfig(
         passphrase,
         engine,
         lockOut,
-        guard.map(
-            one ->
-                new Guard(host.apply(one.listen()), one.folder(), one.threats(), one.webhook())));
+        guard.map(one ->
+            new Guard(host.apply(one.listen()), one.folder(), one.threats(), one.webhook())));
   }
 }

@@ -53,13 +53,12 @@ public record EnrolmentFile(String jws, Enrolment enrolment) {
       ApproverCard card, List<byte[]> chain, Instant now, UnaryOperator<Enrolment> place) {
     ApproverCard.Agreement agreement =
         card.agreement()
-            .orElseThrow(
-                () ->
-                    new CardException(
-                        "the card of "
-                            + card.name()
-                            + " has no agreement key and cannot be enrolled: make a new one with"
-                            + " 'countersign card new'"));
+            .orElseThrow(() ->
+                new CardException(
+                    "the card of "
+                        + card.name()
+                        + " has no agreement key and cannot be enrolled: make a new one with"
+                        + " 'countersign card new'"));
     HexFormat hex = HexFormat.of();
     String jws =
         place

@@ -40,10 +40,9 @@ public final class NodeConfigs {
         device.lockOut(),
         device
             .guard()
-            .map(
-                guard ->
-                    new DeviceConfig.Guard(
-                        guard.listen(), guard.folder(), guard.threats(), guard.webhook())));
+            .map(guard ->
+                new DeviceConfig.Guard(
+                    guard.listen(), guard.folder(), guard.threats(), guard.webhook())));
   }
 
   public static NodeConfig of(DeviceConfig device) {
@@ -56,10 +55,9 @@ public final class NodeConfigs {
             device.lockOut(),
             device
                 .guard()
-                .map(
-                    guard ->
-                        new NodeConfig.GuardPart(
-                            guard.listen(), guard.folder(), guard.threats(), guard.webhook())));
+                .map(guard ->
+                    new NodeConfig.GuardPart(
+                        guard.listen(), guard.folder(), guard.threats(), guard.webhook())));
     return of(device.common(), part, Optional.empty());
   }
 

@@ -243,10 +243,9 @@ public record SetupBlock(
     return Enrolment.verified(
         policy
             .person(custodian)
-            .orElseThrow(
-                () ->
-                    new ConfigException(
-                        custodian + " is none of the people: name one, or an enrolment file"))
+            .orElseThrow(() ->
+                new ConfigException(
+                    custodian + " is none of the people: name one, or an enrolment file"))
             .enrolment());
   }
 
@@ -272,26 +271,25 @@ public record SetupBlock(
                     refresh.toDays()));
     published.ifPresent(
         file -> text.append("  published = " + ConfigUtil.quoteString(file.toString()) + "\n"));
-    ci.ifPresent(
-        one ->
-            text.append(
-                """
-                  ci {
-                    system = %s
-                    repository = %s
-                    repository-id = %s
-                    issuer = %s
-                    client = %s
-                    client-sha256 = "%s"
-                  }
-                """
-                    .formatted(
-                        one.system().label(),
-                        ConfigUtil.quoteString(one.repository()),
-                        one.id(),
-                        ConfigUtil.quoteString(one.issuer()),
-                        ConfigUtil.quoteString(one.client()),
-                        one.clientSha256())));
+    ci.ifPresent(one ->
+        text.append(
+            """
+              ci {
+                system = %s
+                repository = %s
+                repository-id = %s
+                issuer = %s
+                client = %s
+                client-sha256 = "%s"
+              }
+            """
+                .formatted(
+                    one.system().label(),
+                    ConfigUtil.quoteString(one.repository()),
+                    one.id(),
+                    ConfigUtil.quoteString(one.issuer()),
+                    ConfigUtil.quoteString(one.client()),
+                    one.clientSha256())));
     return text + "}\n";
   }
 }

@@ -102,13 +102,12 @@ public record Site(
   /** Returns each HOST:PORT that the site may bind. */
   public List<String> addresses() {
     return seats().stream()
-        .flatMap(
-            seat ->
-                Stream.of(
-                    seat.address(),
-                    seat.kind() == Role.AGENTS
-                        ? usualConsole(Endpoint.parse(seat.address())).toString()
-                        : seat.door()))
+        .flatMap(seat ->
+            Stream.of(
+                seat.address(),
+                seat.kind() == Role.AGENTS
+                    ? usualConsole(Endpoint.parse(seat.address())).toString()
+                    : seat.door()))
         .filter(address -> !address.isEmpty())
         .toList();
   }

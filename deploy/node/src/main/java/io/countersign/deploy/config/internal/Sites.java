@@ -54,11 +54,10 @@ public final class Sites {
   private static Optional<Plan.Seat> approvers(Plan plan, String site) {
     return seat(plan, site + RingSites.APPROVERS_SUFFIX, Role.AGENTS)
         .filter(node -> plan.agentsAt(node.name()).isEmpty())
-        .filter(
-            node ->
-                plan.seat(site)
-                    .filter(device -> port(node) == port(device) + RingSites.APPROVERS_OFFSET)
-                    .isPresent());
+        .filter(node ->
+            plan.seat(site)
+                .filter(device -> port(node) == port(device) + RingSites.APPROVERS_OFFSET)
+                .isPresent());
   }
 
   private static int port(Plan.Seat seat) {
@@ -77,9 +76,8 @@ public final class Sites {
       for (Plan.Seat seat : seats(plan, site)) {
         byHost.computeIfAbsent(hostOf(seat.address()), host -> new ArrayList<>()).add(seat);
       }
-      byHost.forEach(
-          (address, seats) ->
-              hosts.add(new Host(seats.get(0).name(), site, address, List.copyOf(seats))));
+      byHost.forEach((address, seats) ->
+          hosts.add(new Host(seats.get(0).name(), site, address, List.copyOf(seats))));
     }
     return List.copyOf(hosts);
   }
@@ -94,14 +92,12 @@ public final class Sites {
     return hosts.stream()
         .filter(host -> host.name().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    hosts.isEmpty()
-                        ? "the plan has no sites: name this machine's parties with --seat"
-                        : "the plan has no site '%s'; it has %s"
-                            .formatted(
-                                Name.printable(name), hosts.stream().map(Host::name).toList())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                hosts.isEmpty()
+                    ? "the plan has no sites: name this machine's parties with --seat"
+                    : "the plan has no site '%s'; it has %s"
+                        .formatted(Name.printable(name), hosts.stream().map(Host::name).toList())));
   }
 
   /** Returns the parties that belong to no site, such as requesters. */

@@ -70,15 +70,13 @@ final class CaCalls {
     <T> Optional<T> choice(String field, T[] values, Function<T, String> label) {
       return posted
           .optionalText(field)
-          .map(
-              text ->
-                  Arrays.stream(values)
-                      .filter(one -> label.apply(one).equals(text))
-                      .findAny()
-                      .orElseThrow(
-                          () ->
-                              Posted.malformed(
-                                  field, "one of " + Arrays.stream(values).map(label).toList())));
+          .map(text ->
+              Arrays.stream(values)
+                  .filter(one -> label.apply(one).equals(text))
+                  .findAny()
+                  .orElseThrow(() ->
+                      Posted.malformed(
+                          field, "one of " + Arrays.stream(values).map(label).toList())));
     }
 
     /** OpenSSH writes serial numbers in decimal. */
@@ -118,11 +116,10 @@ final class CaCalls {
 
   /** Returns the keys, whose OpenPGP certificates the coordinator keeps beside the database. */
   FormatKeys keys() {
-    return new FormatKeys(
-        (path, call) -> {
-          admission.accept(call);
-          return database.get(path, call);
-        });
+    return new FormatKeys((path, call) -> {
+      admission.accept(call);
+      return database.get(path, call);
+    });
   }
 
   private Reply lookUp(WebRoute.Call call) throws InterruptedException {

@@ -137,10 +137,9 @@ final class CaListings {
     Inventory.Found found =
         inventory.find(CertificateQuery.all(call.type()).withSerials(List.of(serial))).stream()
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "the coordinator does not have this certificate: try again, or tell its operator"));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "the coordinator does not have this certificate: try again, or tell its operator"));
     String name = call.key() + "-" + serial.toString(call.radix());
     return call.type() == CertificateType.SSH
         ? new File(name + "-cert.pub", SshEncoding.line(found.encoded().toByteArray()) + "\n")

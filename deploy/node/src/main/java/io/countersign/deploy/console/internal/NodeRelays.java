@@ -65,20 +65,17 @@ final class NodeRelays {
     List<ClientConfig.Coordinator> all = new ArrayList<>();
     api.stream()
         .filter(one -> listed.contains(one.name()))
-        .forEach(
-            one ->
-                all.add(
-                    new ClientConfig.Coordinator(
-                        one.name(), Moves.port(ring, one.name(), one.api()))));
+        .forEach(one ->
+            all.add(
+                new ClientConfig.Coordinator(one.name(), Moves.port(ring, one.name(), one.api()))));
     for (String site : RingSites.names(ring)) {
       RingSites.coordinator(ring, site)
           .filter(name -> all.stream().noneMatch(one -> one.name().equals(name)))
           .flatMap(ring::party)
-          .ifPresent(
-              one ->
-                  all.add(
-                      new ClientConfig.Coordinator(
-                          one.name(), Site.usualApi(Endpoint.parse(one.address())))));
+          .ifPresent(one ->
+              all.add(
+                  new ClientConfig.Coordinator(
+                      one.name(), Site.usualApi(Endpoint.parse(one.address())))));
     }
     return all;
   }

@@ -69,9 +69,8 @@ record Posted(JsonNode object) {
   Optional<Long> count(String name) {
     Optional<JsonNode> value = part(name).map(Posted::object);
     if (value
-        .filter(
-            number ->
-                !number.isIntegralNumber() || !number.canConvertToLong() || number.longValue() < 0)
+        .filter(number ->
+            !number.isIntegralNumber() || !number.canConvertToLong() || number.longValue() < 0)
         .isPresent()) {
       throw malformed(name, "a whole number from 0");
     }

@@ -99,10 +99,8 @@ record Rendering(VerifiedRecords records, int maxBytes) {
     Review alone =
         content
             .map(bytes -> review(ring, signed, bytes, posted, posted.flag("full")))
-            .orElseGet(
-                () ->
-                    Review.unseen("not seen")
-                        .warning(KeySignatureReview.unshown(signed.request())));
+            .orElseGet(() ->
+                Review.unseen("not seen").warning(KeySignatureReview.unshown(signed.request())));
     Optional<CsrComparison> csr =
         posted
             .optionalBytes("copy")

@@ -54,16 +54,15 @@ public final class ConfigText {
    */
   public static String guard(Optional<Endpoint> listen) {
     return listen
-        .map(
-            at ->
-                """
-                  # Heartbeat address and state directory. The limits are in the configuration record.
-                  guard {
-                    listen { host = "%s", port = %d }
-                    folder = guard
-                  }
-                """
-                    .formatted(at.host(), at.port()))
+        .map(at ->
+            """
+              # Heartbeat address and state directory. The limits are in the configuration record.
+              guard {
+                listen { host = "%s", port = %d }
+                folder = guard
+              }
+            """
+                .formatted(at.host(), at.port()))
         .orElse("");
   }
 
@@ -98,11 +97,10 @@ public final class ConfigText {
           targets = [
         """
             .formatted(period.toMillis()));
-    targets.forEach(
-        target ->
-            text.append(
-                "    { device = \"%s\", host = \"%s\", port = %d }\n"
-                    .formatted(target.device(), target.address().host(), target.address().port())));
+    targets.forEach(target ->
+        text.append(
+            "    { device = \"%s\", host = \"%s\", port = %d }\n"
+                .formatted(target.device(), target.address().host(), target.address().port())));
     return text.append("  ]\n}\n").toString();
   }
 
@@ -141,10 +139,9 @@ public final class ConfigText {
   public static String peers(Map<String, Endpoint> apis, UnaryOperator<String> addresses) {
     String unusual =
         apis.entrySet().stream()
-            .filter(
-                one ->
-                    !one.getValue()
-                        .equals(Site.usualApi(Endpoint.parse(addresses.apply(one.getKey())))))
+            .filter(one ->
+                !one.getValue()
+                    .equals(Site.usualApi(Endpoint.parse(addresses.apply(one.getKey())))))
             .map(one -> "\"%s\" = \"%s\"".formatted(one.getKey(), one.getValue()))
             .collect(Collectors.joining(", "));
     return unusual.isEmpty() ? "" : "coordinator.peers { " + unusual + " }\n";
@@ -178,10 +175,8 @@ public final class ConfigText {
     Map<String, Endpoint> coordinators = new LinkedHashMap<>(addresses);
     String guard =
         Optional.ofNullable(coordinators.remove(node))
-            .map(
-                at ->
-                    "  guard { listen { host = \"%s\", port = %d } }\n"
-                        .formatted(at.host(), at.port()))
+            .map(at ->
+                "  guard { listen { host = \"%s\", port = %d } }\n".formatted(at.host(), at.port()))
             .orElse("");
     return common(ring, node, "service", pin, listen)
         + """
@@ -198,10 +193,9 @@ public final class ConfigText {
 
   private static String apis(Map<String, Endpoint> coordinators) {
     return coordinators.entrySet().stream()
-        .map(
-            one ->
-                "{ coordinator = \"%s\", host = \"%s\", port = %d }"
-                    .formatted(one.getKey(), one.getValue().host(), one.getValue().port()))
+        .map(one ->
+            "{ coordinator = \"%s\", host = \"%s\", port = %d }"
+                .formatted(one.getKey(), one.getValue().host(), one.getValue().port()))
         .collect(Collectors.joining(",\n  ", "[\n  ", "\n]"));
   }
 

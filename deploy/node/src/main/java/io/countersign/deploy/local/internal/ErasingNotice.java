@@ -34,9 +34,8 @@ public final class ErasingNotice {
       }
     }
     return devicesByTrigger.entrySet().stream()
-        .map(
-            entry ->
-                "erasing is ON for " + String.join(", ", entry.getValue()) + ": " + entry.getKey())
+        .map(entry ->
+            "erasing is ON for " + String.join(", ", entry.getValue()) + ": " + entry.getKey())
         .toList();
   }
 

@@ -64,12 +64,11 @@ public record SystemPlace(Path home, String user) {
     whole.addAll(dropping());
     whole.addAll(List.of("--reset-env", "--", "env"));
     new TreeMap<>(environment)
-        .forEach(
-            (name, value) -> {
-              if (PASSED_ON.matcher(name).matches()) {
-                whole.add(name + "=" + value);
-              }
-            });
+        .forEach((name, value) -> {
+          if (PASSED_ON.matcher(name).matches()) {
+            whole.add(name + "=" + value);
+          }
+        });
     whole.addAll(command);
     return Optional.of(whole);
   }

@@ -72,14 +72,9 @@ public final class Moves {
               .map(held -> new NodeConfig.HeldKeys(host.apply(held.listen()), held.folder())),
           agents
               .console()
-              .map(
-                  web ->
-                      new NodeConfig.Console(
-                          web.url(),
-                          host.apply(web.listen()),
-                          web.folder(),
-                          web.api(),
-                          web.tls())));
+              .map(web ->
+                  new NodeConfig.Console(
+                      web.url(), host.apply(web.listen()), web.folder(), web.api(), web.tls())));
     }
     if (part instanceof NodeConfig.ServicePart service) {
       return new NodeConfig.ServicePart(

@@ -85,14 +85,13 @@ public final class RejoiningCluster implements Outbox, AutoCloseable {
 
   private Behavior<SealedEnvelope> forwarder(Outbox current) {
     outbox = current;
-    return Behaviors.receiveMessage(
-        envelope -> {
-          ActorRef<SealedEnvelope> actor = party;
-          if (actor != null) {
-            actor.tell(envelope);
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(envelope -> {
+      ActorRef<SealedEnvelope> actor = party;
+      if (actor != null) {
+        actor.tell(envelope);
+      }
+      return Behaviors.same();
+    });
   }
 
   /** Leaves the cluster, and waits until the port is free. */

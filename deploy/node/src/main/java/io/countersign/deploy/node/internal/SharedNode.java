@@ -51,11 +51,10 @@ public final class SharedNode {
   public void start(String name, IntSupplier main) {
     Thread thread = new Thread(() -> end(run(main)), "node-" + name);
     thread.setContextClassLoader(SharedNode.class.getClassLoader());
-    thread.setUncaughtExceptionHandler(
-        (failed, fault) -> {
-          LoggerFactory.getLogger(SharedNode.class).error("this node failed", fault);
-          end(EXIT_UNCAUGHT);
-        });
+    thread.setUncaughtExceptionHandler((failed, fault) -> {
+      LoggerFactory.getLogger(SharedNode.class).error("this node failed", fault);
+      end(EXIT_UNCAUGHT);
+    });
     thread.start();
   }
 

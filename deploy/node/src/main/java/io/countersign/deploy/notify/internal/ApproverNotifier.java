@@ -111,21 +111,19 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
     }
     // With reminders off, one becomes a first notice, for those who never got that.
     Announcement first = new Announcement(announcement.people(), 0, announcement.mayBeRepeat());
-    dispatch(
-        config ->
-            submit(config, draft(config, request, config.reminders() ? announcement : first)));
+    dispatch(config ->
+        submit(config, draft(config, request, config.reminders() ? announcement : first)));
   }
 
   @Override
   public void refused(AnnouncedRequest request, AnnouncedRefusal refusal, Set<String> people) {
-    dispatch(
-        config ->
-            submit(
-                config,
-                new Draft(
-                    request.signed(),
-                    writer.refusal(request, refusal, people, config.consoles()),
-                    Optional.empty())));
+    dispatch(config ->
+        submit(
+            config,
+            new Draft(
+                request.signed(),
+                writer.refusal(request, refusal, people, config.consoles()),
+                Optional.empty())));
   }
 
   @Override
@@ -133,14 +131,13 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
     if (AdvanceUnlock.sequence(request.signed().request()).isPresent()) {
       return; // Its change has a notice of its own.
     }
-    dispatch(
-        config ->
-            submit(
-                config,
-                new Draft(
-                    request.signed(),
-                    writer.ended(request.signed(), state, reason),
-                    Optional.empty())));
+    dispatch(config ->
+        submit(
+            config,
+            new Draft(
+                request.signed(),
+                writer.ended(request.signed(), state, reason),
+                Optional.empty())));
   }
 
   /** Sends on queues of its own, because a stolen requester can fill those for requests. */
@@ -171,13 +168,12 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
     long weeks = Duration.between(due.since(), now).dividedBy(REFRESH_REMINDER);
     long until = due.since().plus(REFRESH_REMINDER.multipliedBy(weeks + 1)).getEpochSecond();
     UUID id = UUID.nameUUIDFromBytes((ring.genesis().hex() + until).getBytes(UTF_8));
-    dispatch(
-        config -> {
-          if (remindedUntil.getAndSet(until) != until) {
-            messages(config, Notice.ofRefresh(ring, due), id)
-                .forEach(message -> sendOnce(message, until, ring.genesis()));
-          }
-        });
+    dispatch(config -> {
+      if (remindedUntil.getAndSet(until) != until) {
+        messages(config, Notice.ofRefresh(ring, due), id)
+            .forEach(message -> sendOnce(message, until, ring.genesis()));
+      }
+    });
   }
 
   private void sendOnce(Message message, long expiry, Octets subject) {

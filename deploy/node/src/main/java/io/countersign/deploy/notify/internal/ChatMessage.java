@@ -27,11 +27,10 @@ record ChatMessage(String title, List<String> lines, List<Link> links) {
     List<Link> links =
         names.entrySet().stream()
             .limit(MAX_LINKS)
-            .map(
-                one ->
-                    new Link(
-                        NoticeText.cut("Open the console of " + one.getValue(), MAX_LABEL),
-                        one.getKey()))
+            .map(one ->
+                new Link(
+                    NoticeText.cut("Open the console of " + one.getValue(), MAX_LABEL),
+                    one.getKey()))
             .toList();
     return new ChatMessage(NoticeText.title(notice), lines, links);
   }

@@ -158,9 +158,8 @@ final class NoticeText {
   private static String defanged(String text) {
     return ADDRESS
         .matcher(text.replaceAll("\\R", " "))
-        .replaceAll(
-            address ->
-                Matcher.quoteReplacement(address.group().replace(":", "[:]").replace(".", "[.]")));
+        .replaceAll(address ->
+            Matcher.quoteReplacement(address.group().replace(":", "[:]").replace(".", "[.]")));
   }
 
   static String cut(String text, int codePoints) {

@@ -46,11 +46,10 @@ final class NoticeWriter {
     Map<String, String> links = new TreeMap<>();
     announcement
         .people()
-        .forEach(
-            (person, principal) ->
-                link(request, person, consoles)
-                    .map(page -> principal.equals(person) ? page : page + "/" + principal)
-                    .ifPresent(page -> links.put(person, page)));
+        .forEach((person, principal) ->
+            link(request, person, consoles)
+                .map(page -> principal.equals(person) ? page : page + "/" + principal)
+                .ifPresent(page -> links.put(person, page)));
     String event = announcement.reminder() > 0 ? Notice.REMINDER : Notice.WAITING;
     return Notice.of(
         event,

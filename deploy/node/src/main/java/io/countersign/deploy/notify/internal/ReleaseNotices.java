@@ -50,12 +50,10 @@ final class ReleaseNotices {
     Notice notice = draft.notice();
     if (notice.event().equals(Notice.ENDED)) {
       held.values()
-          .forEach(
-              group ->
-                  group.removeIf(
-                      one ->
-                          one.announcement().isPresent()
-                              && one.request().id().equals(draft.request().id())));
+          .forEach(group ->
+              group.removeIf(one ->
+                  one.announcement().isPresent()
+                      && one.request().id().equals(draft.request().id())));
     }
     List<Object> key =
         List.of(

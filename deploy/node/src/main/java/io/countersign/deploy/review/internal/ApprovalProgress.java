@@ -57,12 +57,11 @@ public record ApprovalProgress(
 
   public List<String> refusalLines() {
     return refused.stream()
-        .map(
-            one ->
-                "refused   "
-                    + text(List.of(one))
-                    + ": "
-                    + SafeText.quoted(reasons.getOrDefault(one.name(), "")))
+        .map(one ->
+            "refused   "
+                + text(List.of(one))
+                + ": "
+                + SafeText.quoted(reasons.getOrDefault(one.name(), "")))
         .toList();
   }
 

@@ -92,14 +92,13 @@ public final class Page {
         .replace("\r", "<U+000D>")
         .lines()
         .map(SafeText::line)
-        .forEach(
-            line -> {
-              int from = body.size();
-              fold(line, "", most);
-              if (body.size() > from) {
-                shown.add(String.join("", body.subList(from, body.size())));
-              }
-            });
+        .forEach(line -> {
+          int from = body.size();
+          fold(line, "", most);
+          if (body.size() > from) {
+            shown.add(String.join("", body.subList(from, body.size())));
+          }
+        });
     items.add(new Review.Item("text", "", String.join("\n", shown)));
   }
 

@@ -29,14 +29,13 @@ public final class SafeText {
   public static String line(String text) {
     StringBuilder safe = new StringBuilder(text.length());
     text.codePoints()
-        .forEach(
-            point -> {
-              if (isHidden(point)) {
-                safe.append("<U+%04X>".formatted(point));
-              } else {
-                safe.appendCodePoint(point);
-              }
-            });
+        .forEach(point -> {
+          if (isHidden(point)) {
+            safe.append("<U+%04X>".formatted(point));
+          } else {
+            safe.appendCodePoint(point);
+          }
+        });
     return safe.toString();
   }
 

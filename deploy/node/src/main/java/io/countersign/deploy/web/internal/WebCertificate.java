@@ -151,10 +151,9 @@ public final class WebCertificate implements Supplier<SSLContext> {
     SSLContext unused = get();
     List<X509Certificate> all = chain.stream().map(X509Certificate.class::cast).toList();
     return all.stream()
-        .filter(
-            one ->
-                one.equals(all.get(0))
-                    || !one.getSubjectX500Principal().equals(one.getIssuerX500Principal()))
+        .filter(one ->
+            one.equals(all.get(0))
+                || !one.getSubjectX500Principal().equals(one.getIssuerX500Principal()))
         .map(one -> one.getNotAfter().toInstant())
         .min(Comparator.naturalOrder())
         .orElseThrow();

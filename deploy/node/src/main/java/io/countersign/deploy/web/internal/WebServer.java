@@ -68,10 +68,9 @@ public final class WebServer implements AutoCloseable {
     Optional<ResponseBudget> unread =
         direct.isEmpty() && protocol.isEmpty()
             ? Optional.of(
-                new ResponseBudget(
-                    () ->
-                        new Refusal(
-                            503, "busy", "the server is sending other large answers: try again")))
+                new ResponseBudget(() ->
+                    new Refusal(
+                        503, "busy", "the server is sending other large answers: try again")))
             : Optional.empty();
     WebCalls calls = new WebCalls(routes, threads, unread, clock);
     WebListener.Service service =
@@ -241,14 +240,13 @@ public final class WebServer implements AutoCloseable {
 
     @Override
     public CompletionStage<Reply> answer(Request request) {
-      return origin.thenCompose(
-          own ->
-              protocol.isPresent()
-                  ? calls.answer(request, () -> {}, protocol.get())
-                  : calls.answer(
-                      request,
-                      () -> BrowserRules.check(request, own),
-                      refusal -> ErrorPages.answer(request, refusal, Optional.of(own))));
+      return origin.thenCompose(own ->
+          protocol.isPresent()
+              ? calls.answer(request, () -> {}, protocol.get())
+              : calls.answer(
+                  request,
+                  () -> BrowserRules.check(request, own),
+                  refusal -> ErrorPages.answer(request, refusal, Optional.of(own))));
     }
 
     @Override
@@ -270,13 +268,12 @@ public final class WebServer implements AutoCloseable {
       }
       return direct
           .answer(request)
-          .thenApply(
-              reply -> {
-                if (!reply.isFailure()) {
-                  request.peer().proved();
-                }
-                return reply;
-              });
+          .thenApply(reply -> {
+            if (!reply.isFailure()) {
+              request.peer().proved();
+            }
+            return reply;
+          });
     }
 
     @Override

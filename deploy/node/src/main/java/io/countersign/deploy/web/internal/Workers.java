@@ -41,16 +41,15 @@ final class Workers implements Executor, AutoCloseable {
 
   @Override
   public void execute(Runnable connection) {
-    threads.execute(
-        () -> {
-          try {
-            turn().restartDeadline();
-            connection.run();
-          } finally {
-            turn().end();
-            current.remove();
-          }
-        });
+    threads.execute(() -> {
+      try {
+        turn().restartDeadline();
+        connection.run();
+      } finally {
+        turn().end();
+        current.remove();
+      }
+    });
   }
 
   /** Returns the turn of the calling thread. */

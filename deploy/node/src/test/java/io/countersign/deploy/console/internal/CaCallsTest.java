@@ -41,10 +41,9 @@ class CaCallsTest {
   void everyRouteAdmitsItsCallerFirst() {
     Refusal waiting = new Refusal(403, "record", "not listed");
     CaCalls calls =
-        calls(
-            call -> {
-              throw waiting;
-            });
+        calls(call -> {
+          throw waiting;
+        });
     for (WebRoute route : List.of(calls.lookups(), calls.route("/any", call -> "answered"))) {
       assertThatThrownBy(() -> route.handler().answer(CALL)).isSameAs(waiting);
     }

@@ -27,11 +27,10 @@ class PageReleaseTest {
   void eachReleaseHasThePagesTitleOrFailsItsCheck() throws IOException {
     assertThat(vectors().path("releases"))
         .isNotEmpty()
-        .allSatisfy(
-            one ->
-                assertThat(title(one.path("requests")))
-                    .as(one.path("name").asText())
-                    .isEqualTo(one.path("title").asText()));
+        .allSatisfy(one ->
+            assertThat(title(one.path("requests")))
+                .as(one.path("name").asText())
+                .isEqualTo(one.path("title").asText()));
   }
 
   @Test

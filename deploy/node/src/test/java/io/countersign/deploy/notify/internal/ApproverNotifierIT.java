@@ -338,14 +338,13 @@ class ApproverNotifierIT {
 
     assertThat(smtp.waitForIncomingEmail(60_000, 2)).isTrue();
     assertThat(smtp.getReceivedMessages())
-        .allSatisfy(
-            mail -> {
-              assertThat(mail.getHeader("From"))
-                  .containsExactly("=?UTF-8?Q?Ring_M=C3=BCller?= <ring@xn--mnchen-3ya.example>");
-              assertThat(mail.getSubject()).startsWith("[harbour] Refused by cy: Document");
-              assertThat((String) mail.getContent())
-                  .contains("cy says: \"see \\\"https[:]//a[.]example", "is still open");
-            })
+        .allSatisfy(mail -> {
+          assertThat(mail.getHeader("From"))
+              .containsExactly("=?UTF-8?Q?Ring_M=C3=BCller?= <ring@xn--mnchen-3ya.example>");
+          assertThat(mail.getSubject()).startsWith("[harbour] Refused by cy: Document");
+          assertThat((String) mail.getContent())
+              .contains("cy says: \"see \\\"https[:]//a[.]example", "is still open");
+        })
         .extracting(mail -> mail.getHeader("To")[0])
         .containsExactlyInAnyOrder("ada@example.org", "=?UTF-8?Q?Zo=C3=AB?= <ci@example.org>");
   }
@@ -502,20 +501,19 @@ class ApproverNotifierIT {
 
   @Test
   void reportsAllProblemsOfTheFileAtOnce() {
-    assertThatThrownBy(
-            () ->
-                configure(
-                    """
-                    webhook = "ftp://example.org"
-                    teams = "general", consoles { ada = "http://example.org" }
-                    mail {
-                      server { host = localhost, port = 25 }
-                      security = none, user = ring, password-file = smtp.password
-                      oauth { token-url = "http://example.org", client-secret-file = s }
-                      from = "ring@example.org\\r\\nBcc: other@example.org"
-                      to { ada = "ada", Bo = "bo@example.org" }
-                    }
-                    """))
+    assertThatThrownBy(() ->
+            configure(
+                """
+                webhook = "ftp://example.org"
+                teams = "general", consoles { ada = "http://example.org" }
+                mail {
+                  server { host = localhost, port = 25 }
+                  security = none, user = ring, password-file = smtp.password
+                  oauth { token-url = "http://example.org", client-secret-file = s }
+                  from = "ring@example.org\\r\\nBcc: other@example.org"
+                  to { ada = "ada", Bo = "bo@example.org" }
+                }
+                """))
         .isInstanceOf(ConfigException.class)
         .hasMessageContainingAll(
             "webhook must be http",

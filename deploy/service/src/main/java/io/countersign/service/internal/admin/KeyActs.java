@@ -114,15 +114,14 @@ final class KeyActs {
     Policy policy = life.policy();
     return Optional.ofNullable(policy.labels().get(name))
         .map(label -> KeyLabels.of(policy, label))
-        .orElseThrow(
-            () ->
-                new ServiceException(
-                    404,
-                    "not-found",
-                    "the policy has no such label; it has "
-                        + (policy.labels().isEmpty()
-                            ? "none"
-                            : String.join(", ", policy.labels().keySet()))));
+        .orElseThrow(() ->
+            new ServiceException(
+                404,
+                "not-found",
+                "the policy has no such label; it has "
+                    + (policy.labels().isEmpty()
+                        ? "none"
+                        : String.join(", ", policy.labels().keySet()))));
   }
 
   private <T> T with(Function<KeyServer, T> action) {

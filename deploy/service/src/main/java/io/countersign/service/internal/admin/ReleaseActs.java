@@ -68,28 +68,26 @@ public final class ReleaseActs {
   }
 
   private PublicKeys keys(Caller by) {
-    return life.withKeys(
-        unsealed -> {
-          Storage rows = unsealed.keys().rows(Catalogue.OWNER);
-          LinkKeys.dropRetired(rows, life.ring().services());
-          LinkKeys.provide(rows, RSA_BITS, () -> write("link-keys-created", by, Map.of()));
-          return newest(rows);
-        });
+    return life.withKeys(unsealed -> {
+      Storage rows = unsealed.keys().rows(Catalogue.OWNER);
+      LinkKeys.dropRetired(rows, life.ring().services());
+      LinkKeys.provide(rows, RSA_BITS, () -> write("link-keys-created", by, Map.of()));
+      return newest(rows);
+    });
   }
 
   private Rotated rotate(Caller by, boolean finish) {
-    return life.withKeys(
-        unsealed -> {
-          Storage rows = unsealed.keys().rows(Catalogue.OWNER);
-          LinkKeys.dropRetired(rows, life.ring().services());
-          Runnable logged = () -> write("link-keys-rotated", by, Map.of("finish", finish));
-          if (finish) {
-            LinkKeys.finishRotation(rows, logged);
-          } else {
-            LinkKeys.beginRotation(rows, RSA_BITS, logged);
-          }
-          return new Rotated(newest(rows).keys(), LinkKeys.dropped(rows).orElse(""));
-        });
+    return life.withKeys(unsealed -> {
+      Storage rows = unsealed.keys().rows(Catalogue.OWNER);
+      LinkKeys.dropRetired(rows, life.ring().services());
+      Runnable logged = () -> write("link-keys-rotated", by, Map.of("finish", finish));
+      if (finish) {
+        LinkKeys.finishRotation(rows, logged);
+      } else {
+        LinkKeys.beginRotation(rows, RSA_BITS, logged);
+      }
+      return new Rotated(newest(rows).keys(), LinkKeys.dropped(rows).orElse(""));
+    });
   }
 
   private static PublicKeys newest(Storage rows) {
@@ -142,14 +140,13 @@ public final class ReleaseActs {
   private <T> T asPublisher(Caller by, String name, BiFunction<Catalogue, Storage, T> act) {
     Product product = life.policy().product(name);
     product.requirePublisher(by);
-    return life.withKeys(
-        unsealed -> {
-          Storage rows = unsealed.keys().rows(Catalogue.OWNER);
-          LinkKeys.dropRetired(rows, life.ring().services());
-          return act.apply(
-              new Catalogue(rows, product, Catalogue.issuer(life.ring(), product), clock.instant()),
-              rows);
-        });
+    return life.withKeys(unsealed -> {
+      Storage rows = unsealed.keys().rows(Catalogue.OWNER);
+      LinkKeys.dropRetired(rows, life.ring().services());
+      return act.apply(
+          new Catalogue(rows, product, Catalogue.issuer(life.ring(), product), clock.instant()),
+          rows);
+    });
   }
 
   private static List<X509Certificate> certificates(List<Octets> chain) {

@@ -148,12 +148,11 @@ final class SignIn {
     }
     Enrolment after =
         verify(ticket, answer, enrolments.find(name).orElseThrow(SignIn::ended))
-            .orElseThrow(
-                () ->
-                    new ServiceException(
-                        403,
-                        "wrong-factor",
-                        "the second factor is wrong or used: try the next code, or your passkey"));
+            .orElseThrow(() ->
+                new ServiceException(
+                    403,
+                    "wrong-factor",
+                    "the second factor is wrong or used: try the next code, or your passkey"));
     if (ticket.offered().isPresent()) {
       audit.write(
           LogEntry.of("operator-enrolled", Map.of("operator", name, "kind", answer.kind())));
@@ -174,11 +173,10 @@ final class SignIn {
       case "totp" -> verifyCode(before, ticket.offered().orElse(before.totp()), response);
       case "passkey" ->
           passkeys
-              .flatMap(
-                  site ->
-                      ticket.offered().isPresent()
-                          ? site.register(response, ticket.challenge())
-                          : site.verify(response, ticket.challenge(), before.passkeys()))
+              .flatMap(site ->
+                  ticket.offered().isPresent()
+                      ? site.register(response, ticket.challenge())
+                      : site.verify(response, ticket.challenge(), before.passkeys()))
               .map(passkey -> Enrolment.of(before.name(), passkey));
       default -> Optional.empty();
     };
@@ -187,14 +185,13 @@ final class SignIn {
   private Optional<Enrolment> verifyCode(Enrolment before, Octets encrypted, String code) {
     try (DerivedKey key = key("totp")) {
       return KeyWrap.open(key, utf8(before.name()), encrypted)
-          .flatMap(
-              secret -> {
-                OptionalLong step = Totp.verify(secret, code, clock.instant(), before.step());
-                Arrays.fill(secret, (byte) 0);
-                return step.stream()
-                    .mapToObj(used -> Enrolment.of(before.name(), encrypted, used))
-                    .findFirst();
-              });
+          .flatMap(secret -> {
+            OptionalLong step = Totp.verify(secret, code, clock.instant(), before.step());
+            Arrays.fill(secret, (byte) 0);
+            return step.stream()
+                .mapToObj(used -> Enrolment.of(before.name(), encrypted, used))
+                .findFirst();
+          });
     }
   }
 

@@ -84,11 +84,10 @@ public record ServiceAssessment(
   public String reason() {
     return obstacle
         .map(Finding::sentence)
-        .or(
-            () ->
-                warnings.stream()
-                    .findFirst()
-                    .map(one -> one.text() + ": see 'countersign service status'"))
+        .or(() ->
+            warnings.stream()
+                .findFirst()
+                .map(one -> one.text() + ": see 'countersign service status'"))
         .orElse("");
   }
 

@@ -164,13 +164,12 @@ record StoreAssessment(ServiceFacts facts) {
 
   private Finding behind(Map<String, Integer> labels) {
     List<Step> cure = new ArrayList<>();
-    labels.forEach(
-        (label, rotations) -> {
-          cure.add(Step.run("service", "key", "rotate", label, "--node", facts.node()));
-          if (rotations > 1) {
-            cure.add(Step.byHand("repeat that until it has run %d times".formatted(rotations)));
-          }
-        });
+    labels.forEach((label, rotations) -> {
+      cure.add(Step.run("service", "key", "rotate", label, "--node", facts.node()));
+      if (rotations > 1) {
+        cure.add(Step.byHand("repeat that until it has run %d times".formatted(rotations)));
+      }
+    });
     return finding(
         FindingCause.LABEL_RETIRED,
         NEEDS_STEP,

@@ -155,15 +155,14 @@ public final class Audit implements Closeable {
     var unused =
         committer
             .submit(List.of(entry))
-            .whenComplete(
-                (written, failure) -> {
-                  if (failure == null) {
-                    onSynced.run();
-                    synced.complete(null);
-                  } else {
-                    synced.completeExceptionally(unwritable(failure));
-                  }
-                });
+            .whenComplete((written, failure) -> {
+              if (failure == null) {
+                onSynced.run();
+                synced.complete(null);
+              } else {
+                synced.completeExceptionally(unwritable(failure));
+              }
+            });
     return synced;
   }
 

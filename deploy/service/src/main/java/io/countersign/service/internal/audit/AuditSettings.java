@@ -58,13 +58,12 @@ public final class AuditSettings {
   /** Returns the entry with which a policy approves these settings. */
   public String entry() {
     return collector
-        .map(
-            one ->
-                DualControl.entry(
-                    one.address()
-                        + (one.relp() ? " relp" : " syslog")
-                        + (one.tls() ? " tls" : " plain"),
-                    one.authorities()))
+        .map(one ->
+            DualControl.entry(
+                one.address()
+                    + (one.relp() ? " relp" : " syslog")
+                    + (one.tls() ? " tls" : " plain"),
+                one.authorities()))
         .orElse(DualControl.NO_SYSLOG);
   }
 

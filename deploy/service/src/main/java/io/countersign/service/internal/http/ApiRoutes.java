@@ -72,12 +72,11 @@ record ApiRoutes(LifeCycle service, Audit audit, Metrics metrics) {
     return authorization
         .filter(value -> value.regionMatches(true, 0, BEARER, 0, BEARER.length()))
         .map(value -> value.substring(BEARER.length()).strip())
-        .orElseThrow(
-            () ->
-                new ServiceException(
-                    401,
-                    "no-token",
-                    "the call has no token: POST /v1/logon, and send 'Authorization: Bearer TOKEN'"));
+        .orElseThrow(() ->
+            new ServiceException(
+                401,
+                "no-token",
+                "the call has no token: POST /v1/logon, and send 'Authorization: Bearer TOKEN'"));
   }
 
   private static String token(WebRoute.Call call) {
@@ -150,13 +149,12 @@ record ApiRoutes(LifeCycle service, Audit audit, Metrics metrics) {
 
   /** A stopped service still ends sessions. */
   private Reply logoff(WebRoute.Call call, CallEntry entry) {
-    return service.withKeys(
-        unsealed -> {
-          Session session = unsealed.logon().logoff(token(call), peer(call));
-          entry.by(session);
-          unsealed.keys().flush(session.caller().name());
-          return Reply.json(Map.of("caller", session.caller().name()));
-        });
+    return service.withKeys(unsealed -> {
+      Session session = unsealed.logon().logoff(token(call), peer(call));
+      entry.by(session);
+      unsealed.keys().flush(session.caller().name());
+      return Reply.json(Map.of("caller", session.caller().name()));
+    });
   }
 
   private static Caller caller(WebRoute.Call call, CallEntry entry, Unsealed unsealed) {

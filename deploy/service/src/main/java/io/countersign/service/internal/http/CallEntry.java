@@ -118,8 +118,7 @@ final class CallEntry {
     }
     return audit
         .call(caller, op, outcome, bytes.sum(), details)
-        .whenComplete(
-            (synced, failure) ->
-                metrics.count(op, failure == null ? outcome : Audit.UNAVAILABLE, nanos));
+        .whenComplete((synced, failure) ->
+            metrics.count(op, failure == null ? outcome : Audit.UNAVAILABLE, nanos));
   }
 }

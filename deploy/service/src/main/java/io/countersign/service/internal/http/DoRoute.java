@@ -215,11 +215,10 @@ final class DoRoute implements DirectRoute {
           () ->
               arriving
                   .next()
-                  .thenApply(
-                      piece -> {
-                        piece.ifPresent(bytes -> entry.read(bytes.remaining()));
-                        return piece;
-                      });
+                  .thenApply(piece -> {
+                    piece.ifPresent(bytes -> entry.read(bytes.remaining()));
+                    return piece;
+                  });
       InputStream in = new Body(request.body().length(), counted).stream(BODY_TIME);
       try {
         Result result = stream(operations, call, asked.input(), in, spool.output());
@@ -308,15 +307,13 @@ final class DoRoute implements DirectRoute {
     CompletionStage<Reply> logged(Outcome outcome) {
       return entry
           .end(outcome.name())
-          .handle(
-              (synced, failure) -> {
-                Reply reply =
-                    failure == null ? outcome.response() : Answers.refusal(failure).reply();
-                if (reply.stream().isEmpty()) {
-                  release();
-                }
-                return reply;
-              });
+          .handle((synced, failure) -> {
+            Reply reply = failure == null ? outcome.response() : Answers.refusal(failure).reply();
+            if (reply.stream().isEmpty()) {
+              release();
+            }
+            return reply;
+          });
     }
 
     private void release() {

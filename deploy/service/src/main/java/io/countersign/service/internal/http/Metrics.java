@@ -73,13 +73,12 @@ final class Metrics {
 
   private CounterSnapshot counter(String name, String help, ToDoubleFunction<Sums> value) {
     CounterSnapshot.Builder counter = CounterSnapshot.builder().name(PREFIX + name).help(help);
-    sums.forEach(
-        (series, one) ->
-            counter.dataPoint(
-                CounterDataPointSnapshot.builder()
-                    .labels(Labels.of("op", series.op(), "outcome", series.outcome()))
-                    .value(value.applyAsDouble(one))
-                    .build()));
+    sums.forEach((series, one) ->
+        counter.dataPoint(
+            CounterDataPointSnapshot.builder()
+                .labels(Labels.of("op", series.op(), "outcome", series.outcome()))
+                .value(value.applyAsDouble(one))
+                .build()));
     return counter.build();
   }
 }

@@ -50,15 +50,13 @@ final class Histories {
     Map<String, Seen> before = Map.copyOf(seen);
     Map<String, Storage.Row> stored = rows.stored();
     List<String> changed = new ArrayList<>();
-    before.forEach(
-        (label, last) -> {
-          if (last.row() != null && last.row().equals(stored.get(label))) {
-            remember(
-                label, new Seen(last.rowVersion(), last.history(), clock.instant(), last.row()));
-          } else {
-            changed.add(label);
-          }
-        });
+    before.forEach((label, last) -> {
+      if (last.row() != null && last.row().equals(stored.get(label))) {
+        remember(label, new Seen(last.rowVersion(), last.history(), clock.instant(), last.row()));
+      } else {
+        changed.add(label);
+      }
+    });
     return changed;
   }
 

@@ -185,9 +185,8 @@ public final class KeyServer implements AutoCloseable {
     Optional<KeyHandle> handle =
         found
             .map(version -> handle(label, history, version, caller))
-            .or(
-                () ->
-                    merged.find(uid).map(version -> handle(label, History.EMPTY, version, caller)));
+            .or(() ->
+                merged.find(uid).map(version -> handle(label, History.EMPTY, version, caller)));
     handle.ifPresent(unused -> requireNotRetired(label, uid));
     return handle;
   }
@@ -239,11 +238,10 @@ public final class KeyServer implements AutoCloseable {
     Optional<Derivation> earlier =
         earlierKeys
             .accept(label, uid)
-            .or(
-                () ->
-                    earlierKeys
-                        .retired(label, uid)
-                        .filter(unused -> retiredRoot.test(earlierKeys.wasSeen(uid))));
+            .or(() ->
+                earlierKeys
+                    .retired(label, uid)
+                    .filter(unused -> retiredRoot.test(earlierKeys.wasSeen(uid))));
     if (earlier.isEmpty() && !derivation.derives(label, uid)) {
       return Optional.empty();
     }
@@ -403,11 +401,10 @@ public final class KeyServer implements AutoCloseable {
         histories
             .read(label.name())
             .numbered(grant.version())
-            .orElseThrow(
-                () ->
-                    KeyException.refused(
-                        "label %s has no version %d: see 'service key list'"
-                            .formatted(label.name(), grant.version())));
+            .orElseThrow(() ->
+                KeyException.refused(
+                    "label %s has no version %d: see 'service key list'"
+                        .formatted(label.name(), grant.version())));
     requireNotRetired(label, version.uid());
     try (Material key = rollover.unwrap(version)) {
       String jwe = Transfer.export(version, key, grant.recipient());

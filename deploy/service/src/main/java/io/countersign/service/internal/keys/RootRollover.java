@@ -67,15 +67,14 @@ record RootRollover(
         .filter(key -> history.versions().size() < History.MAX_VERSIONS)
         .filter(key -> !key.imported() && key.type().seedBytes() > 0)
         .filter(key -> !first.under(roots.current()).isDerived(history.info(name, key)))
-        .map(
-            key ->
-                new Label(
-                    name,
-                    key.mechanism(),
-                    key.type(),
-                    Duration.ZERO,
-                    false,
-                    false,
-                    history.policySerial()));
+        .map(key ->
+            new Label(
+                name,
+                key.mechanism(),
+                key.type(),
+                Duration.ZERO,
+                false,
+                false,
+                history.policySerial()));
   }
 }

@@ -99,19 +99,17 @@ final class SealedRows implements Storage {
     }
     return openUnder(root, name, row)
         .or(() -> openUnderEarlier(name, row))
-        .orElseThrow(
-            () ->
-                KeyException.damaged(
-                    subject + " was changed, or written under another name, domain or root key"));
+        .orElseThrow(() ->
+            KeyException.damaged(
+                subject + " was changed, or written under another name, domain or root key"));
   }
 
   /** Writes the rows that are under an earlier root key again. A damaged row stays as it is. */
   void reseal() {
     stored()
-        .forEach(
-            (name, row) ->
-                openUnderEarlier(name, row)
-                    .ifPresent(clear -> put(name, row.version(), clear.value().toByteArray())));
+        .forEach((name, row) ->
+            openUnderEarlier(name, row)
+                .ifPresent(clear -> put(name, row.version(), clear.value().toByteArray())));
   }
 
   private Optional<Row> openUnderEarlier(String name, Row row) {

@@ -73,13 +73,12 @@ public final class Catalogue {
     return ring.key(product.licenceKey())
         .filter(key -> !key.deleted() && key.record().purposes().contains("licence"))
         .map(key -> Trust.of(key.publicKey()))
-        .orElseThrow(
-            () ->
-                new ServiceException(
-                    409,
-                    "no-licence-key",
-                    "the ring has no key %s of purpose licence: add it, or correct 'licence-key' of %s"
-                        .formatted(product.licenceKey(), product.name())));
+        .orElseThrow(() ->
+            new ServiceException(
+                409,
+                "no-licence-key",
+                "the ring has no key %s of purpose licence: add it, or correct 'licence-key' of %s"
+                    .formatted(product.licenceKey(), product.name())));
   }
 
   /**
@@ -96,9 +95,8 @@ public final class Catalogue {
         rows.list(prefix + licenceRow("")).stream()
             .map(parse)
             .filter(one -> one.until() > now.getEpochSecond())
-            .filter(
-                one ->
-                    general.filter(all -> all.version().compareTo(one.version()) >= 0).isEmpty());
+            .filter(one ->
+                general.filter(all -> all.version().compareTo(one.version()) >= 0).isEmpty());
     return Stream.of(general.stream(), rows.get(prefix + LATEST).map(parse).stream(), named)
         .flatMap(part -> part)
         .filter(one -> one.until() - now.getEpochSecond() <= noticeSeconds(one))

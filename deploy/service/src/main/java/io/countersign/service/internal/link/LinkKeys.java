@@ -140,12 +140,11 @@ public final class LinkKeys {
 
   private static Storage.Row current(Storage rows) {
     return rows.get(ROW)
-        .orElseThrow(
-            () ->
-                new ServiceException(
-                    409,
-                    "no-link-keys",
-                    "the service has no link keys in force: run 'countersign release trust-service'"));
+        .orElseThrow(() ->
+            new ServiceException(
+                409,
+                "no-link-keys",
+                "the service has no link keys in force: run 'countersign release trust-service'"));
   }
 
   private static LinkKeys parse(Storage.Row row) {

@@ -75,10 +75,9 @@ public record CriticalSettings(LogonConfig logon, String syslog, Supplier<DualCo
         }
         entries.stream()
             .filter(entry -> !terms.allows(subject, entry))
-            .map(
-                entry ->
-                    "\"%s\" is not approved: add it to '%s' in the policy's dual-control, or undo the change"
-                        .formatted(entry, subject))
+            .map(entry ->
+                "\"%s\" is not approved: add it to '%s' in the policy's dual-control, or undo the change"
+                    .formatted(entry, subject))
             .forEach(problems::add);
       } catch (IOException e) {
         problems.add(

@@ -27,17 +27,15 @@ public final class LogonConfig {
     usersFile = block(logon, "local", problems, LogonConfig::local);
 
     block(logon, "ldap", problems, LdapSettings::read)
-        .ifPresent(
-            settings -> {
-              modules.put("ldap", new LdapModule(settings));
-              entries.put("ldap", settings.entry());
-            });
+        .ifPresent(settings -> {
+          modules.put("ldap", new LdapModule(settings));
+          entries.put("ldap", settings.entry());
+        });
     block(logon, "radius", problems, RadiusSettings::read)
-        .ifPresent(
-            settings -> {
-              modules.put("radius", new RadiusModule(settings));
-              entries.put("radius", settings.entry());
-            });
+        .ifPresent(settings -> {
+          modules.put("radius", new RadiusModule(settings));
+          entries.put("radius", settings.entry());
+        });
     certificates = block(logon, "cert", problems, LogonConfig::cert);
     certificates.ifPresent(module -> entries.put("cert", module.entry()));
   }

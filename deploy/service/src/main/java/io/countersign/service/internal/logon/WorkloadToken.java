@@ -132,20 +132,18 @@ final class WorkloadToken {
 
   private boolean has(String name, String wanted) {
     return values(name)
-        .anyMatch(
-            value ->
-                wanted.endsWith("*")
-                    ? value.startsWith(wanted.substring(0, wanted.length() - 1))
-                    : value.equals(wanted));
+        .anyMatch(value ->
+            wanted.endsWith("*")
+                ? value.startsWith(wanted.substring(0, wanted.length() - 1))
+                : value.equals(wanted));
   }
 
   /** Returns a claim's value, or each one of a list. A name may be a JSON Pointer. */
   private Stream<String> values(String name) {
     JsonNode claim = name.startsWith("/") ? claims.at(name) : claims.path(name);
     return (claim.isArray() ? StreamSupport.stream(claim.spliterator(), false) : Stream.of(claim))
-        .map(
-            one ->
-                one.isTextual() || one.isIntegralNumber() || one.isBoolean() ? one.asText() : "");
+        .map(one ->
+            one.isTextual() || one.isIntegralNumber() || one.isBoolean() ? one.asText() : "");
   }
 
   private static void require(boolean holds, String otherwise) throws Rejected {

@@ -64,12 +64,9 @@ final class PolicyInForce {
 
   Policy require() {
     return find()
-        .orElseThrow(
-            () ->
-                new ServiceException(
-                    503,
-                    "no-policy",
-                    whyNone() + ": set one with 'countersign service policy FILE'"));
+        .orElseThrow(() ->
+            new ServiceException(
+                503, "no-policy", whyNone() + ": set one with 'countersign service policy FILE'"));
   }
 
   String whyNone() {

@@ -38,10 +38,9 @@ final class RevocationWatch {
   void connectTo(Map<String, String> addresses) {
     coordinators =
         addresses.entrySet().stream()
-            .map(
-                one ->
-                    new CoordinatorConnection(
-                        one.getKey(), one.getValue(), CardTls.pinnedBy(ring, one.getKey(), clock)))
+            .map(one ->
+                new CoordinatorConnection(
+                    one.getKey(), one.getValue(), CardTls.pinnedBy(ring, one.getKey(), clock)))
             .toList();
   }
 

@@ -370,11 +370,10 @@ public final class ServiceNode implements AutoCloseable {
 
   private boolean isEnrolled(Engine engine) {
     return ring.services().enginesOf(domain().name()).stream()
-        .anyMatch(
-            one ->
-                one.name().equals(engine.name())
-                    && one.kind().equals(engine.kind())
-                    && one.fingerprint().equals(engine.fingerprint().hex()));
+        .anyMatch(one ->
+            one.name().equals(engine.name())
+                && one.kind().equals(engine.kind())
+                && one.fingerprint().equals(engine.fingerprint().hex()));
   }
 
   @Override

@@ -216,14 +216,12 @@ public final class StoreSurvey {
       KeyServer keys, String uid, Optional<Policy> inForce) {
     return labelOf(uid, inForce)
         .filter(label -> label.mechanism().kind() == Mechanism.Kind.ENCRYPTION)
-        .filter(
-            label ->
-                Stream.concat(Stream.of(label.mechanism()), label.formerMechanisms().stream())
-                    .map(
-                        one ->
-                            KeyLabels.of(inForce.orElseThrow(), label)
-                                .with(one.toString(), KeyLabels.type(one)))
-                    .anyMatch(former -> keys.isOfRetiredRoot(former, uid)));
+        .filter(label ->
+            Stream.concat(Stream.of(label.mechanism()), label.formerMechanisms().stream())
+                .map(one ->
+                    KeyLabels.of(inForce.orElseThrow(), label)
+                        .with(one.toString(), KeyLabels.type(one)))
+                .anyMatch(former -> keys.isOfRetiredRoot(former, uid)));
   }
 
   private boolean isUnsaved(List<String> names, Lineage ring) throws IOException {

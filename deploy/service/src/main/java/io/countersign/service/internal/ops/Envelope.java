@@ -221,13 +221,12 @@ final class Envelope {
   }
 
   static ThreadLocal<Cipher> perThread(String transformation) {
-    return ThreadLocal.withInitial(
-        () -> {
-          try {
-            return Cipher.getInstance(transformation);
-          } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java runtime lacks " + transformation, e);
-          }
-        });
+    return ThreadLocal.withInitial(() -> {
+      try {
+        return Cipher.getInstance(transformation);
+      } catch (GeneralSecurityException e) {
+        throw new IllegalStateException("this Java runtime lacks " + transformation, e);
+      }
+    });
   }
 }

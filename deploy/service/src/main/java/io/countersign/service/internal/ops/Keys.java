@@ -67,15 +67,13 @@ final class Keys {
     KeyHandle handle =
         server
             .find(stored, header.kid(), caller)
-            .or(
-                () ->
-                    server.recover(
-                        former, header.kid(), caller, seen -> allowsRetiredRoot(label, seen)))
-            .orElseThrow(
-                () ->
-                    server.isOfRetiredRoot(former, header.kid())
-                        ? retiredRoot(call, label, header)
-                        : missing(call, header));
+            .or(() ->
+                server.recover(
+                    former, header.kid(), caller, seen -> allowsRetiredRoot(label, seen)))
+            .orElseThrow(() ->
+                server.isOfRetiredRoot(former, header.kid())
+                    ? retiredRoot(call, label, header)
+                    : missing(call, header));
     if (!handle.mechanism().equals(header.mechanism().toString())) {
       throw new Rejected("the key has another mechanism");
     }

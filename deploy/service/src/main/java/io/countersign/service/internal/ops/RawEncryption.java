@@ -27,9 +27,8 @@ final class RawEncryption {
       return join(
           NONE,
           key.handle()
-              .use(
-                  (own, provider) ->
-                      Envelope.sealGcm(Envelope.gcm(provider), own, context, clear)));
+              .use((own, provider) ->
+                  Envelope.sealGcm(Envelope.gcm(provider), own, context, clear)));
     }
     Envelope envelope = Envelope.create(key);
     ECKey sender = envelope.ephemeral();
@@ -53,9 +52,8 @@ final class RawEncryption {
         Envelope.Sealed sealed = sealed(rest, mechanism);
         return Optional.of(
             key.handle()
-                .use(
-                    (own, provider) ->
-                        Envelope.openGcm(Envelope.gcm(provider), own, context, sealed)));
+                .use((own, provider) ->
+                    Envelope.openGcm(Envelope.gcm(provider), own, context, sealed)));
       }
       byte[] wrapped = take(rest, Envelope.wrappedLength(mechanism));
       ECKey sender =

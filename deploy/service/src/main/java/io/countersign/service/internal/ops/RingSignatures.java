@@ -65,12 +65,11 @@ public final class RingSignatures {
 
   RSAPublicKey requiredKey(String key) {
     return publicKey(key)
-        .orElseThrow(
-            () ->
-                new ServiceException(
-                    409,
-                    "no-ring-key",
-                    "the ring has no key " + key + ": create it, or correct the policy"));
+        .orElseThrow(() ->
+            new ServiceException(
+                409,
+                "no-ring-key",
+                "the ring has no key " + key + ": create it, or correct the policy"));
   }
 
   Result sign(Call call, Plaintext plaintext, byte[] payload, Duration timeout)
@@ -148,12 +147,11 @@ public final class RingSignatures {
         tickets
             .withId(id)
             .filter(found -> found.caller().equals(caller.name()))
-            .orElseThrow(
-                () ->
-                    new ServiceException(
-                        404,
-                        "not-found",
-                        "you have no such request: check the id, or repeat the call"));
+            .orElseThrow(() ->
+                new ServiceException(
+                    404,
+                    "not-found",
+                    "you have no such request: check the id, or repeat the call"));
     policy.decide(caller, new Sentence(Operation.SIGN, ticket.from(), ticket.to(), ticket.type()));
     try {
       return outcome(ticket, () -> requester.await(id, timeout));

@@ -137,9 +137,8 @@ final class Signing {
 
   private static Check firstMatch(List<Check> checks, Message message, byte[] signature)
       throws IOException {
-    message.feed(
-        (bytes, from, length) ->
-            checks.forEach(check -> check.accumulator().update(bytes, from, length)));
+    message.feed((bytes, from, length) ->
+        checks.forEach(check -> check.accumulator().update(bytes, from, length)));
     return checks.stream()
         .filter(check -> check.accumulator().matches(signature))
         .findFirst()

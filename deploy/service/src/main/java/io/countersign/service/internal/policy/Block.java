@@ -149,9 +149,8 @@ final class Block {
   List<Block> blocks(String key) {
     List<Block> all = new ArrayList<>();
     read(key, "a list of blocks [ { ... } ]", (value, path) -> value.getObjectList(path))
-        .ifPresent(
-            list ->
-                list.forEach(one -> all.add(new Block(one, one.origin().lineNumber(), findings))));
+        .ifPresent(list ->
+            list.forEach(one -> all.add(new Block(one, one.origin().lineNumber(), findings))));
     return all;
   }
 

@@ -77,11 +77,10 @@ public final class Consistency {
           .map(side -> Use.of(rule, side))
           .filter(made -> isUnreadable(made, readers.getOrDefault(made.flow(), List.of())))
           .filter(made -> warned.add(made.line()))
-          .ifPresent(
-              made ->
-                  warnings.add(
-                      "line %d: no rule accepts the output of '%s'"
-                          .formatted(made.line(), rule.sentence())));
+          .ifPresent(made ->
+              warnings.add(
+                  "line %d: no rule accepts the output of '%s'"
+                      .formatted(made.line(), rule.sentence())));
     }
     unused.forEach(label -> warnings.add("no rule uses label " + label));
     return warnings;
@@ -95,15 +94,14 @@ public final class Consistency {
         .flatMap(rule -> rule.decision().outgoing().map(side -> Use.of(rule, side)).stream())
         .filter(made -> isAccepted(made, earlier.getOrDefault(made.flow(), List.of())))
         .filter(made -> !isAccepted(made, later.getOrDefault(made.flow(), List.of())))
-        .map(
-            made ->
-                "existing %s data from %s to %s under %s (%s) will be refused: to keep it, see former-mechanisms and former-labels"
-                    .formatted(
-                        made.flow().type(),
-                        made.flow().from(),
-                        made.flow().to(),
-                        made.protection().key(),
-                        made.protection().mechanism()))
+        .map(made ->
+            "existing %s data from %s to %s under %s (%s) will be refused: to keep it, see former-mechanisms and former-labels"
+                .formatted(
+                    made.flow().type(),
+                    made.flow().from(),
+                    made.flow().to(),
+                    made.protection().key(),
+                    made.protection().mechanism()))
         .distinct()
         .toList();
   }
@@ -155,11 +153,10 @@ public final class Consistency {
     Protection output = made.protection();
     return readers.stream()
         .map(Use::protection)
-        .anyMatch(
-            input ->
-                input.managed() == output.managed()
-                    && input.ringKey() == output.ringKey()
-                    && input.accepts(output.key(), output.mechanism())
-                    && (input.managed() || input.mechanism() == output.mechanism()));
+        .anyMatch(input ->
+            input.managed() == output.managed()
+                && input.ringKey() == output.ringKey()
+                && input.accepts(output.key(), output.mechanism())
+                && (input.managed() || input.mechanism() == output.mechanism()));
   }
 }

@@ -159,18 +159,17 @@ final class Definitions {
     Duration rotateAfter = rotateAfter(block, current, importable);
     RetiredRoots retiredRoots = retiredRoots(block, current);
     block.close();
-    return current.map(
-        one ->
-            new Label(
-                name,
-                one,
-                former,
-                cache,
-                exportable,
-                importable,
-                minVersion,
-                rotateAfter,
-                retiredRoots));
+    return current.map(one ->
+        new Label(
+            name,
+            one,
+            former,
+            cache,
+            exportable,
+            importable,
+            minVersion,
+            rotateAfter,
+            retiredRoots));
   }
 
   private static RetiredRoots retiredRoots(Block block, Optional<Mechanism> mechanism) {

@@ -54,11 +54,10 @@ public record Explanation(boolean allowed, int line, List<String> reasons) {
   private static List<String> nearMisses(Policy policy, Caller caller, Sentence asked) {
     List<String> near =
         policy.rules().stream()
-            .flatMap(
-                rule ->
-                    soleDifference(rule, caller, asked)
-                        .map(text -> "line " + rule.decision().line() + " " + text)
-                        .stream())
+            .flatMap(rule ->
+                soleDifference(rule, caller, asked)
+                    .map(text -> "line " + rule.decision().line() + " " + text)
+                    .stream())
             .limit(MOST_SHOWN)
             .toList();
     if (!near.isEmpty()) {

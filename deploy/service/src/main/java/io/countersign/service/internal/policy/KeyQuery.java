@@ -20,15 +20,14 @@ public record KeyQuery(Map<String, String> attributes) {
 
   public KeyQuery {
     attributes = Map.copyOf(attributes);
-    attributes.forEach(
-        (name, value) -> {
-          requireOneOf(NAMES, name);
-          if (name.equals("function")) {
-            requireOneOf(Words.all(Operation.values()), value);
-          } else if (name.equals("base-function")) {
-            requireOneOf(Words.all(Mechanism.Kind.values()), value);
-          }
-        });
+    attributes.forEach((name, value) -> {
+      requireOneOf(NAMES, name);
+      if (name.equals("function")) {
+        requireOneOf(Words.all(Operation.values()), value);
+      } else if (name.equals("base-function")) {
+        requireOneOf(Words.all(Mechanism.Kind.values()), value);
+      }
+    });
   }
 
   private static void requireOneOf(List<String> known, String word) {

@@ -21,13 +21,12 @@ public enum Operation {
    */
   public static Operation parse(String word) {
     return Words.find(values(), word)
-        .orElseThrow(
-            () ->
-                ServiceException.badRequest(
-                    "op "
-                        + Words.quoted(word)
-                        + " is unknown: use one of "
-                        + String.join(", ", Words.all(values()))));
+        .orElseThrow(() ->
+            ServiceException.badRequest(
+                "op "
+                    + Words.quoted(word)
+                    + " is unknown: use one of "
+                    + String.join(", ", Words.all(values()))));
   }
 
   /** Returns the kind of mechanism that the operation uses. Random numbers need none. */

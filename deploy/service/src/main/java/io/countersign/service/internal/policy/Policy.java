@@ -104,14 +104,13 @@ public final class Policy {
    */
   public Decision decide(Caller caller, Sentence sentence) {
     return find(caller, sentence)
-        .orElseThrow(
-            () ->
-                ServiceException.denied(
-                    "no rule lets "
-                        + caller.name()
-                        + " "
-                        + sentence
-                        + ": the policy's owner can see why with 'countersign service policy explain'"));
+        .orElseThrow(() ->
+            ServiceException.denied(
+                "no rule lets "
+                    + caller.name()
+                    + " "
+                    + sentence
+                    + ": the policy's owner can see why with 'countersign service policy explain'"));
   }
 
   /** Returns the terms of a call, or nothing if it is denied. */

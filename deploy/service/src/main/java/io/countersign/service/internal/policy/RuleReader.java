@@ -101,10 +101,8 @@ final class RuleReader {
     }
     return labels.stream()
         .findFirst()
-        .map(
-            one ->
-                new Protection(
-                    origin, target, one.name(), false, one.mechanism(), managed, labels));
+        .map(one ->
+            new Protection(origin, target, one.name(), false, one.mechanism(), managed, labels));
   }
 
   private Optional<Protection> ringKey(Block block, Operation op, boolean managed) {

@@ -65,10 +65,9 @@ public final class ServiceMain implements ServiceRole {
     public Optional<ServiceFacts.Certificate> certificate() {
       return inUse
           .map(WebCertificate::end)
-          .map(
-              end ->
-                  new ServiceFacts.Certificate(
-                      end, Duration.between(clock.instant(), end), part.tls().isEmpty()));
+          .map(end ->
+              new ServiceFacts.Certificate(
+                  end, Duration.between(clock.instant(), end), part.tls().isEmpty()));
     }
 
     @Override

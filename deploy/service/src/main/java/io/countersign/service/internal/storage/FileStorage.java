@@ -122,10 +122,9 @@ final class FileStorage implements Storage {
     if (!cached) {
       try (Stream<Path> files = Files.list(folder)) {
         return files
-            .filter(
-                file ->
-                    file.getFileName().toString().startsWith(prefix)
-                        && file.toString().endsWith(SUFFIX))
+            .filter(file ->
+                file.getFileName().toString().startsWith(prefix)
+                    && file.toString().endsWith(SUFFIX))
             .flatMap(file -> stored(file).stream())
             .sorted(Comparator.comparing(Row::name))
             .toList();

@@ -119,13 +119,12 @@ class AdminRoutesIT {
             Map.entry("SecondFactorQuestion", Calls.Question.class),
             Map.entry("SecondFactor", Calls.Answer.class),
             Map.entry("Session", Calls.SignedIn.class))
-        .forEach(
-            (name, type) ->
-                assertThat(schemas.path(name).path("properties").fieldNames())
-                    .toIterable()
-                    .as(name)
-                    .containsExactlyElementsOf(
-                        Stream.of(type.getRecordComponents()).map(one -> one.getName()).toList()));
+        .forEach((name, type) ->
+            assertThat(schemas.path(name).path("properties").fieldNames())
+                .toIterable()
+                .as(name)
+                .containsExactlyElementsOf(
+                    Stream.of(type.getRecordComponents()).map(one -> one.getName()).toList()));
   }
 
   private JsonNode call(String name, Object body, String token, X509Certificate... shown)

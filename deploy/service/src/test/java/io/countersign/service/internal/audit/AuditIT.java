@@ -125,20 +125,19 @@ class AuditIT {
       throws InterruptedException, IOException {
     StringBuilder received = new StringBuilder();
     Thread collector =
-        new Thread(
-            () -> {
-              while (!server.isClosed()) {
-                try (Socket socket = server.accept()) {
-                  if (drops) {
-                    socket.setSoLinger(true, 0);
-                  } else {
-                    received.append(new String(socket.getInputStream().readAllBytes(), US_ASCII));
-                  }
-                } catch (IOException e) {
-                  // The server was closed, or the client refused its certificate.
-                }
+        new Thread(() -> {
+          while (!server.isClosed()) {
+            try (Socket socket = server.accept()) {
+              if (drops) {
+                socket.setSoLinger(true, 0);
+              } else {
+                received.append(new String(socket.getInputStream().readAllBytes(), US_ASCII));
               }
-            });
+            } catch (IOException e) {
+              // The server was closed, or the client refused its certificate.
+            }
+          }
+        });
     collector.start();
     try (server) {
       forwarder.forward(log.head().n());
@@ -187,14 +186,13 @@ class AuditIT {
   private Audit.Trail forwardToOneThatSays(String text, boolean relp) throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, LOOPBACK)) {
       FutureTask<byte[]> collector =
-          new FutureTask<>(
-              () -> {
-                try (Socket socket = server.accept()) {
-                  socket.getOutputStream().write(text.getBytes(US_ASCII));
-                  socket.shutdownOutput();
-                  return socket.getInputStream().readAllBytes();
-                }
-              });
+          new FutureTask<>(() -> {
+            try (Socket socket = server.accept()) {
+              socket.getOutputStream().write(text.getBytes(US_ASCII));
+              socket.shutdownOutput();
+              return socket.getInputStream().readAllBytes();
+            }
+          });
       new Thread(collector).start();
       Forwarder forwarder =
           forwarder(collector(server.getLocalPort(), relp), new SyslogRound.Watch(30_000, 30_000));
@@ -346,14 +344,13 @@ class AuditIT {
   void callsAreLoggedAndMeteredAndNoneSucceedsWithoutTheLog() throws Exception {
     Audit audit = start();
     IntStream.range(0, 50)
-        .mapToObj(
-            i ->
-                audit.call(
-                    "local:a",
-                    "encrypt",
-                    i < 48 ? Audit.OK : "denied",
-                    10,
-                    Map.of("type", "x".repeat(100_000))))
+        .mapToObj(i ->
+            audit.call(
+                "local:a",
+                "encrypt",
+                i < 48 ? Audit.OK : "denied",
+                10,
+                Map.of("type", "x".repeat(100_000))))
         .toList()
         .forEach(CompletableFuture::join);
 

@@ -91,11 +91,10 @@ class RolloverIT {
     assertThat(other.cached()).isEqualTo(1);
     List<String> acts = new ArrayList<>();
     KeyServer rotating =
-        audited(
-            event -> {
-              other.refresh();
-              acts.add(event.action() + " " + states(other) + " " + other.cached());
-            });
+        audited(event -> {
+          other.refresh();
+          acts.add(event.action() + " " + states(other) + " " + other.cached());
+        });
     String uid = rotating.rotate(LABEL, "officer").uid();
     assertThat(acts).containsExactly("create [CURRENT] 1", "activate [CURRENT, NEW] 2");
     other.refresh();
@@ -105,10 +104,9 @@ class RolloverIT {
   @Test
   void nothingChangesIfTheAuditLogFails() {
     KeyServer unaudited =
-        audited(
-            event -> {
-              throw new IllegalStateException("disk full");
-            });
+        audited(event -> {
+          throw new IllegalStateException("disk full");
+        });
     Map<String, Storage.Row> before = Map.copyOf(storage.rows);
     assertThatThrownBy(() -> unaudited.current(LABEL, "a")).hasMessage("disk full");
     assertThat(storage.rows).isEqualTo(before);

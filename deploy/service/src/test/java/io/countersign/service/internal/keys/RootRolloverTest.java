@@ -52,15 +52,14 @@ class RootRolloverTest {
     try (Storage storage = Storage.files(folder.resolve("store"))) {
       String old = fill(storage);
       AtomicInteger left = new AtomicInteger(acts);
-      assertThatThrownBy(
-              () ->
-                  rotated(
-                      storage,
-                      event -> {
-                        if (left.getAndDecrement() == 0) {
-                          throw new IllegalStateException("crash");
-                        }
-                      }))
+      assertThatThrownBy(() ->
+              rotated(
+                  storage,
+                  event -> {
+                    if (left.getAndDecrement() == 0) {
+                      throw new IllegalStateException("crash");
+                    }
+                  }))
           .hasMessage("crash");
       assertThat(Roots.before(2, SECOND, TestKeys.DOMAIN, storage)).isEmpty();
 

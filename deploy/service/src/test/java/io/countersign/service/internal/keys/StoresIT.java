@@ -60,10 +60,9 @@ class StoresIT {
             "{\"v\":1,\"name\":\"a\",\"version\":1,\"value\":\"\"}", "another row",
             "{\"v\":2}", "version 2",
             "", "x.row")
-        .forEach(
-            (text, reason) ->
-                assertThatThrownBy(() -> Storage.files(Files.writeString(file, text).getParent()))
-                    .hasMessageContaining(reason));
+        .forEach((text, reason) ->
+            assertThatThrownBy(() -> Storage.files(Files.writeString(file, text).getParent()))
+                .hasMessageContaining(reason));
   }
 
   @Test

@@ -166,13 +166,12 @@ class TokenEngineIT {
       KeyHandle handle = server.current(TestKeys.label(type.name(), type), "");
       assertThat(Probes.encoded(handle)).isNull();
       byte[] signed =
-          handle.use(
-              (key, provider) -> {
-                Signature signer = Signature.getInstance(algorithm, provider);
-                signer.initSign((PrivateKey) key);
-                signer.update((byte) 1);
-                return signer.sign();
-              });
+          handle.use((key, provider) -> {
+            Signature signer = Signature.getInstance(algorithm, provider);
+            signer.initSign((PrivateKey) key);
+            signer.update((byte) 1);
+            return signer.sign();
+          });
       Signature verifier = Signature.getInstance(algorithm);
       verifier.initVerify(handle.publicKey().orElseThrow());
       verifier.update((byte) 1);

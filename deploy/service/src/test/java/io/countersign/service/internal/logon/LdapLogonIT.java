@@ -128,11 +128,10 @@ class LdapLogonIT {
     assertFails(
         "logon-unavailable", () -> logOn(ldap("ldaps", "misnamed", "ca-file = ca.pem"), "billing"));
     assertThat(BINDS).isEmpty();
-    assertThatThrownBy(
-            () ->
-                Fixtures.config(
-                    folder,
-                    "ldap { urls = [\"ldap://127.0.0.1.example\"], start-tls = false, user-base = \"dc=org\" }"))
+    assertThatThrownBy(() ->
+            Fixtures.config(
+                folder,
+                "ldap { urls = [\"ldap://127.0.0.1.example\"], start-tls = false, user-base = \"dc=org\" }"))
         .hasMessageContaining("in clear");
   }
 }

@@ -135,9 +135,8 @@ class WorkloadLogonIT {
             "iat and exp",
             "eyJhbGciOiJub25lIn0.e30.AA",
             "RS256 or ES256")
-        .forEach(
-            (token, why) ->
-                assertThatThrownBy(() -> logOn("oidc:billing", token)).hasMessageContaining(why));
+        .forEach((token, why) ->
+            assertThatThrownBy(() -> logOn("oidc:billing", token)).hasMessageContaining(why));
   }
 
   private static String inNamespaces(Object... names) throws Exception {
@@ -158,9 +157,8 @@ class WorkloadLogonIT {
             "no key of its issuer",
             "text",
             "no ID token")
-        .forEach(
-            (token, why) ->
-                assertThatThrownBy(() -> logOn("oidc:billing", token)).hasMessageContaining(why));
+        .forEach((token, why) ->
+            assertThatThrownBy(() -> logOn("oidc:billing", token)).hasMessageContaining(why));
     assertFails("throttled", () -> logOn("oidc:billing", "text"));
     assertThat(logOn("oidc:billing", token(ISSUER, NOW, "shop", "crypto")).token()).isNotEmpty();
   }
@@ -184,8 +182,7 @@ class WorkloadLogonIT {
             "remove one",
             POLICY.replaceFirst("keys = .*]", "fetch-keys = true").replace("https:", "http:"),
             "needs an https:// URL")
-        .forEach(
-            (text, why) ->
-                assertThatThrownBy(() -> PolicyReader.parse(text)).hasMessageContaining(why));
+        .forEach((text, why) ->
+            assertThatThrownBy(() -> PolicyReader.parse(text)).hasMessageContaining(why));
   }
 }

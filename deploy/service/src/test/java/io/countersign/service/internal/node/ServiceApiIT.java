@@ -265,10 +265,8 @@ class ServiceApiIT {
 
       assertThat(client.performAll(encrypt.with(Operation.DECRYPT), items(moved, contexts)))
           .containsExactlyElementsOf(rows);
-      assertThatThrownBy(
-              () ->
-                  client.performAll(
-                      encrypt, items(Collections.nCopies(250, new byte[6100]), contexts)))
+      assertThatThrownBy(() ->
+              client.performAll(encrypt, items(Collections.nCopies(250, new byte[6100]), contexts)))
           .hasMessageContaining("split a batch");
     }
   }

@@ -67,11 +67,9 @@ final class ServiceRing {
       take(
           RingChange.of(ring)
               .put(party)
-              .policy(
-                  p ->
-                      p.with(new AccessPolicy.Requester(name, "", List.of(DOMAIN.unwrapKey())))
-                          .services(
-                              s -> s.with(DOMAIN).with(new Services.Node(name, DOMAIN.name())))));
+              .policy(p ->
+                  p.with(new AccessPolicy.Requester(name, "", List.of(DOMAIN.unwrapKey())))
+                      .services(s -> s.with(DOMAIN).with(new Services.Node(name, DOMAIN.name())))));
       return IdentitySigner.fromPem(pair.pkcs8Pem());
     }
   }

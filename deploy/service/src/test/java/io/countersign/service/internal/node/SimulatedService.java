@@ -140,17 +140,16 @@ final class SimulatedService implements AutoCloseable {
   private Lineage lineage() {
     List<CopyState> listed =
         backups.stream()
-            .map(
-                one ->
-                    new CopyState(
-                        one.id(),
-                        NODE,
-                        "backup",
-                        1,
-                        List.of("ada"),
-                        one.identity() == identity ? CopyState.CURRENT : CopyState.STALE,
-                        "",
-                        List.of()))
+            .map(one ->
+                new CopyState(
+                    one.id(),
+                    NODE,
+                    "backup",
+                    1,
+                    List.of("ada"),
+                    one.identity() == identity ? CopyState.CURRENT : CopyState.STALE,
+                    "",
+                    List.of()))
             .toList();
     return new Lineage(NODE, identity > 0, listed, minRoot);
   }

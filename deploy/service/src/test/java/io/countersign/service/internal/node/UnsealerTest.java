@@ -202,11 +202,10 @@ class UnsealerTest {
           throw new ClientException("unreachable", 0, "no coordinator");
         });
     for (String state : List.of("collecting", "completed")) {
-      states.add(
-          () -> {
-            seen.add(stages.view());
-            return state;
-          });
+      states.add(() -> {
+        seen.add(stages.view());
+        return state;
+      });
     }
     unseal();
 
@@ -351,11 +350,10 @@ class UnsealerTest {
   @Test
   void theEndOfTheNodeEndsTheAttempt() {
     derive();
-    states.add(
-        () -> {
-          Thread.currentThread().interrupt();
-          return "collecting";
-        });
+    states.add(() -> {
+      Thread.currentThread().interrupt();
+      return "collecting";
+    });
     unseal();
 
     assertThat(Thread.interrupted()).isTrue();

@@ -47,10 +47,9 @@ class LaptopKeyDefaultsIT {
     assertThat(policy.custody().storage(KEY).unlock()).isEqualTo(Custody.Storage.REQUEST);
     assertThat(policy.key(KEY).orElseThrow().selfApproval()).isTrue();
     assertThat(LaptopRecords.LAPTOPS)
-        .filteredOn(
-            laptop ->
-                policy.requester(laptop.requester()).stream()
-                    .anyMatch(rights -> rights.keys().contains(KEY)))
+        .filteredOn(laptop ->
+            policy.requester(laptop.requester()).stream()
+                .anyMatch(rights -> rights.keys().contains(KEY)))
         .containsExactly(Laptop.of("ada"), Laptop.of("bo"));
   }
 }

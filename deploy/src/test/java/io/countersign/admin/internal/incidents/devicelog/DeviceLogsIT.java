@@ -267,17 +267,16 @@ class DeviceLogsIT {
   @Test
   void logsMayGrowWhileTheyAreRead() throws Exception {
     Summary summary =
-        read(
-            q -> {
-              try {
-                if (q.after().n() == 0) {
-                  logs.witness();
-                }
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-              return logs.answer(q);
-            });
+        read(q -> {
+          try {
+            if (q.after().n() == 0) {
+              logs.witness();
+            }
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+          return logs.answer(q);
+        });
 
     assertThat(summary.logs()).hasSize(3).allMatch(line -> line.contains("witnessed by"));
   }
@@ -306,13 +305,12 @@ class DeviceLogsIT {
     sign("another", "", 1, 2);
     List<String> digests = List.of(wanted.request().digest(), other.request().digest());
     DeviceLogs reader =
-        reader(
-            q -> {
-              LogExcerpt.Signed answer = logs.answer(q);
-              assertThat(new String(answer.excerpt().toByteArray(), StandardCharsets.UTF_8))
-                  .doesNotContain("secret", other.id().hex());
-              return answer;
-            });
+        reader(q -> {
+          LogExcerpt.Signed answer = logs.answer(q);
+          assertThat(new String(answer.excerpt().toByteArray(), StandardCharsets.UTF_8))
+              .doesNotContain("secret", other.id().hex());
+          return answer;
+        });
 
     DeviceLogs.Found found = reader.find("", digests);
 

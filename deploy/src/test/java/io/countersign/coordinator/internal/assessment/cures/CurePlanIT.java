@@ -111,9 +111,8 @@ class CurePlanIT {
         .signs(
             ring.parties().stream()
                 .map(Ring.Party::name)
-                .map(
-                    name ->
-                        new Sign(name, List.of(silent).contains(name) ? Sign.DOWN : Sign.UP, 0, ""))
+                .map(name ->
+                    new Sign(name, List.of(silent).contains(name) ? Sign.DOWN : Sign.UP, 0, ""))
                 .toList());
   }
 
@@ -151,10 +150,9 @@ class CurePlanIT {
 
   private static List<DeviceToken> tokens(String... wiped) {
     return SITES.stream()
-        .map(
-            one ->
-                new DeviceToken(
-                    one, List.of(wiped).contains(one) ? "replaced" : DeviceToken.WORKS, one, one))
+        .map(one ->
+            new DeviceToken(
+                one, List.of(wiped).contains(one) ? "replaced" : DeviceToken.WORKS, one, one))
         .toList();
   }
 
@@ -175,18 +173,16 @@ class CurePlanIT {
     found.plan().stream()
         .map(step -> step.command().toArray(String[]::new))
         .filter(words -> words.length > 0)
-        .forEach(
-            words ->
-                assertThat(CountersignCommand.commandLine(words).parseArgs(words).unmatched())
-                    .isEmpty());
+        .forEach(words ->
+            assertThat(CountersignCommand.commandLine(words).parseArgs(words).unmatched())
+                .isEmpty());
     return found.plan().stream()
         .map(Step::shell)
         .filter(line -> !line.isEmpty())
-        .map(
-            line ->
-                line.replaceFirst("^(sudo )?(countersign )?", "")
-                    .replaceFirst(" --welcome \\S+ --fingerprint \\S+", "")
-                    .replace(" URI --token-pin-file PINFILE", ""))
+        .map(line ->
+            line.replaceFirst("^(sudo )?(countersign )?", "")
+                .replaceFirst(" --welcome \\S+ --fingerprint \\S+", "")
+                .replace(" URI --token-pin-file PINFILE", ""))
         .toList();
   }
 
@@ -227,9 +223,8 @@ class CurePlanIT {
     approveBackups("bo", "cy", "dee");
     renew();
     nodes.retainAll(List.of("ams"));
-    report(
-        tag ->
-            new RenewalReport(tag, Set.of(RenewalReport.Condition.DAMAGED), "file" + tag).text());
+    report(tag ->
+        new RenewalReport(tag, Set.of(RenewalReport.Condition.DAMAGED), "file" + tag).text());
     assertThat(commands(assess())).contains("backup restore ams --replace --token");
   }
 
@@ -291,18 +286,15 @@ class CurePlanIT {
   void aRestoreIsFollowedByARefreshOnceBackupsRenew() {
     approveBackups("bo", "cy", "dee");
     renew();
-    change(
-        custody ->
-            custody.with(
-                new Custody.Restore(
-                    RenewingBackups.restorePrefix(ring, "fra") + "0".repeat(16),
-                    "fra",
-                    RenewingBackups.of(ring, "fra").orElseThrow().id())));
+    change(custody ->
+        custody.with(
+            new Custody.Restore(
+                RenewingBackups.restorePrefix(ring, "fra") + "0".repeat(16),
+                "fra",
+                RenewingBackups.of(ring, "fra").orElseThrow().id())));
     assertThat(commands(assess())).containsExactly("backup seal --follow");
-    report(
-        tag ->
-            new RenewalReport(tag, Set.of(RenewalReport.Condition.STORE_FULL), "file" + tag)
-                .text());
+    report(tag ->
+        new RenewalReport(tag, Set.of(RenewalReport.Condition.STORE_FULL), "file" + tag).text());
     assertThat(commands(assess())).isEmpty();
     assertThat(assess().plan().get(0).stage()).isEqualTo(Stage.RENEWAL);
     renew();
@@ -341,9 +333,8 @@ class CurePlanIT {
   @Test
   void aFileOnTheHostOutlastsItsTokenWhileTheStoreIsDown() {
     approveBackups("bo", "cy", "dee");
-    report(
-        tag ->
-            new RenewalReport(tag, Set.of(RenewalReport.Condition.STORE_UNREACHABLE), "").text());
+    report(tag ->
+        new RenewalReport(tag, Set.of(RenewalReport.Condition.STORE_UNREACHABLE), "").text());
 
     assertThat(assess().findings())
         .filteredOn(one -> one.state().isFault())
@@ -360,9 +351,8 @@ class CurePlanIT {
         .signs(
             ring.parties().stream()
                 .map(Ring.Party::name)
-                .map(
-                    name ->
-                        new Sign(name, name.equals("ams-pulse") ? Sign.UNHEARD : Sign.UP, 0, ""))
+                .map(name ->
+                    new Sign(name, name.equals("ams-pulse") ? Sign.UNHEARD : Sign.UP, 0, ""))
                 .toList());
 
     assertThat(commands(assess()))

@@ -57,9 +57,8 @@ class SiteLossIT {
     List<Sign> signs =
         ring.parties().stream()
             .map(Ring.Party::name)
-            .map(
-                one ->
-                    new Sign(one, List.of(AMS, PAR).contains(one) ? Sign.UNASKED : Sign.UP, 0, ""))
+            .map(one ->
+                new Sign(one, List.of(AMS, PAR).contains(one) ? Sign.UNASKED : Sign.UP, 0, ""))
             .toList();
     return new TestReports(ring)
         .from(FRA)
@@ -124,11 +123,10 @@ class SiteLossIT {
     assertThat(Assessment.of(facts(three, report)).findings())
         .filteredOn(one -> one.has(FindingCause.COORDINATOR_SETTINGS_DIFFER))
         .singleElement()
-        .satisfies(
-            one -> {
-              assertThat(one.subject()).isEqualTo("coordinator " + PAR);
-              assertThat(one.text()).startsWith("lacks coordinator.tokens,");
-            });
+        .satisfies(one -> {
+          assertThat(one.subject()).isEqualTo("coordinator " + PAR);
+          assertThat(one.text()).startsWith("lacks coordinator.tokens,");
+        });
   }
 
   @Test

@@ -80,10 +80,9 @@ class AssessmentPropertyIT {
       boolean stops = made.trueMargin(MAIN) < 0;
       boolean warned =
           Costs.of(before, made.ring.configuration()).stream()
-              .anyMatch(
-                  loss ->
-                      loss.keys().contains(MAIN)
-                          && (loss.losesKey() || loss.kind() == Loss.Kind.APPROVERS));
+              .anyMatch(loss ->
+                  loss.keys().contains(MAIN)
+                      && (loss.losesKey() || loss.kind() == Loss.Kind.APPROVERS));
       assertThat(warned).as("seed %d", seed).isEqualTo(stops);
       addApprovers(made.ring, made.people, made.assessment());
       assertThat(made.trueMargin(MAIN)).as("seed %d", seed).isNotNegative();
@@ -101,11 +100,10 @@ class AssessmentPropertyIT {
       TestPeople people = new TestPeople(MADE);
       RingChange founding = people.handOver(ring);
       Map<String, List<String>> served = new TreeMap<>();
-      DEVICES.forEach(
-          device ->
-              some(random)
-                  .forEach(
-                      name -> served.computeIfAbsent(name, none -> new ArrayList<>()).add(device)));
+      DEVICES.forEach(device ->
+          some(random)
+              .forEach(
+                  name -> served.computeIfAbsent(name, none -> new ArrayList<>()).add(device)));
       served.forEach((name, devices) -> people.add(founding, name, devices));
       people.take(ring, founding);
       int fewest = SmallestSets.of(ring, MAIN).people().size();
@@ -130,9 +128,8 @@ class AssessmentPropertyIT {
       for (String device : DEVICES.subList(0, 2 + random.nextInt(2))) {
         List<Custody.Custodian> cards =
             before.computeIfAbsent(device, none -> some(random)).stream()
-                .map(
-                    name ->
-                        new Custody.Custodian(name, Octets.of(people.agreement(name).spki()).hex()))
+                .map(name ->
+                    new Custody.Custodian(name, Octets.of(people.agreement(name).spki()).hex()))
                 .toList();
         Custody.Copy copy =
             CopyEntries.draft(
@@ -152,15 +149,14 @@ class AssessmentPropertyIT {
       assertThat(fewest(after))
           .as("%s to %s", before, after)
           .isGreaterThanOrEqualTo(fewest(before));
-      after.forEach(
-          (device, names) -> {
-            assertThat(names).doesNotContain("ada");
-            if (names.size() < before.getOrDefault(device, names).size()) {
-              assertThat(STAFF.stream().skip(1).filter(name -> !names.contains(name)))
-                  .as("%s to %s", before, after)
-                  .allMatch(spare -> fewest(plus(after, device, spare)) < fewest(before));
-            }
-          });
+      after.forEach((device, names) -> {
+        assertThat(names).doesNotContain("ada");
+        if (names.size() < before.getOrDefault(device, names).size()) {
+          assertThat(STAFF.stream().skip(1).filter(name -> !names.contains(name)))
+              .as("%s to %s", before, after)
+              .allMatch(spare -> fewest(plus(after, device, spare)) < fewest(before));
+        }
+      });
     }
   }
 

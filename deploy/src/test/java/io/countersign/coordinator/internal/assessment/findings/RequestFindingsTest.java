@@ -34,12 +34,11 @@ class RequestFindingsTest {
   void aRequestIsStuckAfterTwoMinutesIfItsKeyCouldSign() {
     assertThat(RequestFindings.of(blockedFor(120), margin(0)))
         .singleElement()
-        .satisfies(
-            finding -> {
-              assertThat(finding.cause()).isEqualTo("request-stuck");
-              assertThat(finding.state()).isEqualTo(Finding.State.NEEDS_STEP);
-              assertThat(finding.text()).contains(ID, "2 minutes", "not answering: amber");
-            });
+        .satisfies(finding -> {
+          assertThat(finding.cause()).isEqualTo("request-stuck");
+          assertThat(finding.state()).isEqualTo(Finding.State.NEEDS_STEP);
+          assertThat(finding.text()).contains(ID, "2 minutes", "not answering: amber");
+        });
     assertThat(RequestFindings.of(blockedFor(119), margin(0))).isEmpty();
     assertThat(RequestFindings.of(blockedFor(120), margin(-1))).isEmpty();
   }

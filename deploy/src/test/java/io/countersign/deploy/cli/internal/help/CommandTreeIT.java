@@ -29,11 +29,10 @@ class CommandTreeIT {
 
     assertThat(root.children()).hasSize(26 + 1);
     assertThat(root.tree().skip(1))
-        .allSatisfy(
-            page ->
-                assertThat(page.children())
-                    .as(page.spec().qualifiedName())
-                    .hasSizeLessThanOrEqualTo(17));
+        .allSatisfy(page ->
+            assertThat(page.children())
+                .as(page.spec().qualifiedName())
+                .hasSizeLessThanOrEqualTo(17));
   }
 
   @Test
@@ -41,19 +40,17 @@ class CommandTreeIT {
     assertThat(CommandTable.ROWS)
         .filteredOn(row -> !row.isGroup())
         .anyMatch(Row::isAlias)
-        .allSatisfy(
-            row -> {
-              CommandLine reached = reached(String.join(" ", row.path()) + " --help");
-              Class<?> type = row.type().orElseThrow();
-              assertThat(reached.<Object>getCommand()).isInstanceOf(type);
-              assertThat(row.current())
-                  .endsWith(type.getAnnotation(CommandLine.Command.class).name());
-              if (row.isAlias()) {
-                assertThat(reached.getCommandSpec().usageMessage().hidden()).isTrue();
-                assertThat(reached.getUsageMessage())
-                    .contains("is now '" + String.join(" ", row.current()));
-              }
-            });
+        .allSatisfy(row -> {
+          CommandLine reached = reached(String.join(" ", row.path()) + " --help");
+          Class<?> type = row.type().orElseThrow();
+          assertThat(reached.<Object>getCommand()).isInstanceOf(type);
+          assertThat(row.current()).endsWith(type.getAnnotation(CommandLine.Command.class).name());
+          if (row.isAlias()) {
+            assertThat(reached.getCommandSpec().usageMessage().hidden()).isTrue();
+            assertThat(reached.getUsageMessage())
+                .contains("is now '" + String.join(" ", row.current()));
+          }
+        });
   }
 
   @ParameterizedTest
@@ -106,17 +103,15 @@ class CommandTreeIT {
     Pattern literal = Pattern.compile("\"([^\"]*+)\"");
     assertThat(mentions(call, "java"))
         .map(arguments -> arguments.replaceAll("\\+ \"[^\"]*+\"", ""))
-        .map(
-            arguments ->
-                String.join(
-                    " ", literal.matcher(arguments).results().map(word -> word.group(1)).toList()))
+        .map(arguments ->
+            String.join(
+                " ", literal.matcher(arguments).results().map(word -> word.group(1)).toList()))
         .contains("ring renew --all", "key reshare --cancel")
         // Its subcommand is a variable.
         .filteredOn(line -> !line.equals("service --node"))
-        .filteredOn(
-            line ->
-                !isCurrent(root, List.of(line.strip().split(" +", -1)))
-                    || !hasItsOptions(root, line.replace(",", "")))
+        .filteredOn(line ->
+            !isCurrent(root, List.of(line.strip().split(" +", -1)))
+                || !hasItsOptions(root, line.replace(",", "")))
         .isEmpty();
   }
 

@@ -38,13 +38,12 @@ class HelpIT {
   @Test
   void summariesAreOneShortSentenceAndNoParagraphBreaksOff() {
     assertThat(root().tree().skip(1))
-        .allSatisfy(
-            page -> {
-              assertThat(page.summary()).matches("[A-Z][^.]{1,62}\\.");
-              assertThat(page.paragraphs())
-                  .allMatch(text -> text.endsWith(".") || text.startsWith(CommandPage.EXAMPLE));
-              assertThat(page.arguments().values()).allMatch(text -> text.endsWith("."));
-            });
+        .allSatisfy(page -> {
+          assertThat(page.summary()).matches("[A-Z][^.]{1,62}\\.");
+          assertThat(page.paragraphs())
+              .allMatch(text -> text.endsWith(".") || text.startsWith(CommandPage.EXAMPLE));
+          assertThat(page.arguments().values()).allMatch(text -> text.endsWith("."));
+        });
   }
 
   @Test

@@ -99,9 +99,8 @@ class CliReferenceIT {
   private static void table(Map<String, String> arguments, StringBuilder out) {
     if (!arguments.isEmpty()) {
       out.append("\n| Argument | Description |\n|---|---|\n");
-      arguments.forEach(
-          (label, text) ->
-              out.append("| `" + label.replace("|", "\\|") + "` | " + escape(text) + " |\n"));
+      arguments.forEach((label, text) ->
+          out.append("| `" + label.replace("|", "\\|") + "` | " + escape(text) + " |\n"));
     }
   }
 

@@ -142,11 +142,10 @@ public final class PolicyForm {
     String name = settings.name();
     require(ring.keys().containsKey(name), "the ring lacks the key " + name);
     new TreeMap<>(settings.quorums())
-        .forEach(
-            (device, quorum) -> {
-              requireShare(device, name);
-              quorum("key " + name + " at " + device, quorum);
-            });
+        .forEach((device, quorum) -> {
+          requireShare(device, name);
+          quorum("key " + name + " at " + device, quorum);
+        });
     if (name.equals(RingRecord.SWA)) {
       require(
           !settings.ownerConsent(),

@@ -100,12 +100,10 @@ public final class Roster {
     KeyRecord swa = content.key(RingRecord.SWA).orElseThrow();
     return requesters(RingRecord.SWA).stream()
         .map(requester -> nextRecordRequest(requester.name()))
-        .map(
-            ask -> {
-              Predicate<RingRecord.AgentEntry> counts = a -> a.notAfter() > at && counts(a, ask);
-              return withQuorum(
-                  swa, entitled(RingRecord.SWA).stream().filter(counts).toList(), counts);
-            })
+        .map(ask -> {
+          Predicate<RingRecord.AgentEntry> counts = a -> a.notAfter() > at && counts(a, ask);
+          return withQuorum(swa, entitled(RingRecord.SWA).stream().filter(counts).toList(), counts);
+        })
         .max(Comparator.comparingInt(List::size))
         .orElse(List.of());
   }
@@ -145,12 +143,8 @@ public final class Roster {
               .policy()
               .delegations()
               .role(name)
-              .map(
-                  role ->
-                      holders(role).stream()
-                          .filter(usable)
-                          .map(RingRecord.AgentEntry::name)
-                          .toList())
+              .map(role ->
+                  holders(role).stream().filter(usable).map(RingRecord.AgentEntry::name).toList())
               .orElse(List.of(name)));
     }
     return Matching.size(candidates);
@@ -161,10 +155,9 @@ public final class Roster {
     return content.policy().delegations().served().stream()
         .filter(served -> served.node().equals(node))
         .map(Delegations.Served::name)
-        .filter(
-            name ->
-                content.record().agents().stream()
-                    .anyMatch(one -> one.name().equals(name) && !one.revoked()))
+        .filter(name ->
+            content.record().agents().stream()
+                .anyMatch(one -> one.name().equals(name) && !one.revoked()))
         .toList();
   }
 

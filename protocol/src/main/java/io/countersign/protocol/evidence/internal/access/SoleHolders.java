@@ -48,11 +48,10 @@ public final class SoleHolders {
         all.role(one.name()).stream()
             .flatMap(role -> Roster.of(content).holders(role).stream())
             .map(RingRecord.AgentEntry::name)
-            .filter(
-                holder ->
-                    approvers.stream()
-                        .noneMatch(
-                            own -> own.name().equals(holder) && own.device().equals(one.device())))
+            .filter(holder ->
+                approvers.stream()
+                    .noneMatch(
+                        own -> own.name().equals(holder) && own.device().equals(one.device())))
             .flatMap(holder -> all.servedBy(holder).stream());
     return Stream.concat(all.trustedBy(one.name()).stream(), throughHolders);
   }
@@ -64,13 +63,12 @@ public final class SoleHolders {
   static List<Approver> hosted(
       Configuration content, List<Approver> approvers, Predicate<String> node) {
     return approvers.stream()
-        .map(
-            one ->
-                nodesActingFor(content, approvers, one)
-                    .filter(node)
-                    .findFirst()
-                    .map(at -> new Approver(one.name(), one.device(), at))
-                    .orElse(one))
+        .map(one ->
+            nodesActingFor(content, approvers, one)
+                .filter(node)
+                .findFirst()
+                .map(at -> new Approver(one.name(), one.device(), at))
+                .orElse(one))
         .toList();
   }
 
@@ -111,11 +109,10 @@ public final class SoleHolders {
     approvers.stream()
         .distinct()
         .filter(one -> quorums.containsKey(one.device()))
-        .forEach(
-            one ->
-                cards
-                    .computeIfAbsent(one.holder(), none -> new HashMap<>())
-                    .merge(one.device(), 1, Integer::sum));
+        .forEach(one ->
+            cards
+                .computeIfAbsent(one.holder(), none -> new HashMap<>())
+                .merge(one.device(), 1, Integer::sum));
     return cards.entrySet().stream()
         .filter(holder -> quorumsMet(quorums, holder.getValue()) >= threshold)
         .map(Map.Entry::getKey)

@@ -19,11 +19,8 @@ public final class UnlockHint {
   /** Returns the step for a lock that opens with {@code need} of these cards in force. */
   public static String of(Ring ring, String arguments, List<String> cards, int need) {
     return vacantRole(ring, cards, need)
-            .map(
-                role ->
-                    "give the role "
-                        + role
-                        + " another holder, as 'countersign status' shows, then ")
+            .map(role ->
+                "give the role " + role + " another holder, as 'countersign status' shows, then ")
             .orElse("")
         + of(arguments);
   }
@@ -37,11 +34,10 @@ public final class UnlockHint {
     }
     return cards.stream()
         .filter(name -> ring.policy().delegations().role(name).isPresent())
-        .filter(
-            role ->
-                roster.distinct(
-                        cards.stream().filter(name -> !name.equals(role)).toList(), holder -> true)
-                    == people)
+        .filter(role ->
+            roster.distinct(
+                    cards.stream().filter(name -> !name.equals(role)).toList(), holder -> true)
+                == people)
         .findFirst();
   }
 }

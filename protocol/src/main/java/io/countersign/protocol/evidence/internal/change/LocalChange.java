@@ -52,24 +52,21 @@ public final class LocalChange {
         next.agents().stream()
             .map(RingRecord.AgentEntry::name)
             .distinct()
-            .filter(
-                name ->
-                    !entries(after, name).equals(entries(before, name))
-                        || !after.policy().person(name).equals(before.policy().person(name)))
+            .filter(name ->
+                !entries(after, name).equals(entries(before, name))
+                    || !after.policy().person(name).equals(before.policy().person(name)))
             .toList();
     if (touched.isEmpty()) {
       return Optional.of("it changes nobody");
     }
     return touched.stream()
-        .filter(
-            name ->
-                !isMember(after, name, managed)
-                    || !(entries(before, name).isEmpty() || isMember(before, name, managed)))
+        .filter(name ->
+            !isMember(after, name, managed)
+                || !(entries(before, name).isEmpty() || isMember(before, name, managed)))
         .findFirst()
-        .map(
-            name ->
-                "%s is not a person of that class who serves only %s and only the class's keys"
-                    .formatted(name, managed.device()));
+        .map(name ->
+            "%s is not a person of that class who serves only %s and only the class's keys"
+                .formatted(name, managed.device()));
   }
 
   private static boolean isMember(

@@ -144,10 +144,9 @@ public final class ContinuityKeys {
     List<String> absent = KeyEpochs.absent(ring, key.name());
     return key.record().devices().stream()
         .filter(device -> !absent.contains(device.name()))
-        .allMatch(
-            device ->
-                KeyEpochs.continuityKey(ring, key.name(), device.name()).stream()
-                    .allMatch(recorded -> lists(acknowledgement, device.index(), recorded)));
+        .allMatch(device ->
+            KeyEpochs.continuityKey(ring, key.name(), device.name()).stream()
+                .allMatch(recorded -> lists(acknowledgement, device.index(), recorded)));
   }
 
   private static boolean lists(Octets acknowledgement, int index, Octets key) {
@@ -159,10 +158,8 @@ public final class ContinuityKeys {
   /** Returns the list of a run's announced keys, given in the order of the new holders. */
   public static Octets list(List<Optional<Octets>> keys) {
     ByteBuffer list = ByteBuffer.allocate(keys.size() * HASH_BYTES);
-    keys.forEach(
-        key ->
-            list.put(
-                key.map(one -> hash(one).toByteArray()).orElseGet(() -> new byte[HASH_BYTES])));
+    keys.forEach(key ->
+        list.put(key.map(one -> hash(one).toByteArray()).orElseGet(() -> new byte[HASH_BYTES])));
     return Octets.of(list.array());
   }
 

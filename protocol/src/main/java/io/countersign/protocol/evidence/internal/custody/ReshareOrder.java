@@ -133,15 +133,14 @@ public record ReshareOrder(
     Roster roster = Roster.of(content);
     List<RingRecord.AgentEntry> entitled = roster.entitled(key.name());
     return roster.devices(key).stream()
-        .map(
-            device ->
-                new Custody.Holder(
-                    device,
-                    content.quorum(key, device),
-                    entitled.stream()
-                        .filter(agent -> agent.device().equals(device))
-                        .map(RingRecord.AgentEntry::name)
-                        .toList()))
+        .map(device ->
+            new Custody.Holder(
+                device,
+                content.quorum(key, device),
+                entitled.stream()
+                    .filter(agent -> agent.device().equals(device))
+                    .map(RingRecord.AgentEntry::name)
+                    .toList()))
         .toList();
   }
 

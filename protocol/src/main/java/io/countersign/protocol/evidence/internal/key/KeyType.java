@@ -105,10 +105,9 @@ public enum KeyType {
     return Stream.of(values())
         .filter(type -> type.sizes().contains(bits))
         .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "no key type has " + bits + " bits: use 2048, 3072 or 4096 for RSA"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "no key type has " + bits + " bits: use 2048, 3072 or 4096 for RSA"));
   }
 
   /** Returns the key of a sharing, whose modulus is an encoded point for Ed25519. */
@@ -126,10 +125,9 @@ public enum KeyType {
     return Stream.of(values())
         .filter(type -> type.name().equalsIgnoreCase(typed.strip()))
         .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "unknown key type '" + Name.printable(typed) + "': use rsa or ed25519"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "unknown key type '" + Name.printable(typed) + "': use rsa or ed25519"));
   }
 
   /** Returns a name such as RSA-3072 or Ed25519. */

@@ -40,15 +40,12 @@ public final class SigningModes {
     // A program may have listed every algorithm for an RSA key.
     return Stream.of(SigningMode.PARALLEL, SigningMode.SERIAL)
         .filter(mode -> KeyType.of(request.algorithm()) == KeyType.of(key))
-        .filter(
-            mode ->
-                request.mode().equals(SigningRequest.MODE_ANY)
-                    || request.mode().equals(mode.label()))
-        .filter(
-            mode ->
-                key.record()
-                    .algorithms()
-                    .getOrDefault(mode.label(), List.of())
-                    .contains(request.alg()));
+        .filter(mode ->
+            request.mode().equals(SigningRequest.MODE_ANY) || request.mode().equals(mode.label()))
+        .filter(mode ->
+            key.record()
+                .algorithms()
+                .getOrDefault(mode.label(), List.of())
+                .contains(request.alg()));
   }
 }

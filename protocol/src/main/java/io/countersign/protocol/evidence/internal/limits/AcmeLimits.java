@@ -29,11 +29,10 @@ final class AcmeLimits {
     require(
         urls == 1
             && limits.permitted().stream()
-                .allMatch(
-                    rule ->
-                        rule.startsWith(CaUrls.RULE)
-                            || rule.startsWith(NameRule.DNS + ":")
-                            || rule.startsWith(NameRule.IP + ":")),
+                .allMatch(rule ->
+                    rule.startsWith(CaUrls.RULE)
+                        || rule.startsWith(NameRule.DNS + ":")
+                        || rule.startsWith(NameRule.IP + ":")),
         "an ACME key permits dns: and ip: rules and one url: rule, and no others");
     require(
         purposes.containsAll(List.of("x509", "crl"))

@@ -77,10 +77,9 @@ public record AcmeTerms(Ring ring, Ring.KeySet key, AccessPolicy.Limits limits) 
   /** Returns the devices at which the machines of these nodes make a quorum. */
   public List<String> devicesServedBy(Collection<String> nodes) {
     return devices()
-        .filter(
-            device ->
-                machines(device).filter(agent -> nodes.contains(agent.node())).count()
-                    >= ring.quorum(key, device))
+        .filter(device ->
+            machines(device).filter(agent -> nodes.contains(agent.node())).count()
+                >= ring.quorum(key, device))
         .toList();
   }
 
@@ -97,17 +96,15 @@ public record AcmeTerms(Ring ring, Ring.KeySet key, AccessPolicy.Limits limits) 
 
   private Stream<Ring.Agent> machines(String device) {
     return ring.agentsOf(device, key.name()).stream()
-        .filter(
-            agent ->
-                !agent.node().isEmpty()
-                    && !ring.revokes(agent)
-                    && ring.policy().kind(agent.name()) == AgentKind.MACHINE)
-        .filter(
-            agent ->
-                ring.policy()
-                    .machine(agent.name())
-                    .map(machine -> machine.rules().stream().anyMatch(this::coversCertificates))
-                    .orElse(true));
+        .filter(agent ->
+            !agent.node().isEmpty()
+                && !ring.revokes(agent)
+                && ring.policy().kind(agent.name()) == AgentKind.MACHINE)
+        .filter(agent ->
+            ring.policy()
+                .machine(agent.name())
+                .map(machine -> machine.rules().stream().anyMatch(this::coversCertificates))
+                .orElse(true));
   }
 
   private boolean coversCertificates(MachineRule rule) {

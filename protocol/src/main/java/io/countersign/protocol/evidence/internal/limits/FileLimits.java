@@ -41,12 +41,11 @@ public record FileLimits(FormatGroup group, Compare compare, List<String> rules)
   /** Returns nothing for a key that signs any format. */
   public static Optional<FileLimits> of(AccessPolicy.Limits limits) {
     return numbered(FormatGroup.values(), Bound.FORMAT.in(limits))
-        .map(
-            group ->
-                new FileLimits(
-                    group,
-                    numbered(Compare.values(), Bound.COMPARE.in(limits)).orElse(Compare.DIGESTS),
-                    limits.permitted()));
+        .map(group ->
+            new FileLimits(
+                group,
+                numbered(Compare.values(), Bound.COMPARE.in(limits)).orElse(Compare.DIGESTS),
+                limits.permitted()));
   }
 
   /**
@@ -100,10 +99,9 @@ public record FileLimits(FormatGroup group, Compare compare, List<String> rules)
   static void requireForm(AccessPolicy.Limits limits, List<String> purposes) {
     FileLimits files =
         of(limits)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "compare, namespace: and fingerprint: need the limit format, because a file in one format can be the signed bytes of another: set or clear them together"));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "compare, namespace: and fingerprint: need the limit format, because a file in one format can be the signed bytes of another: set or clear them together"));
     LimitTerms.require(
         PURPOSES.containsAll(purposes)
             && (purposes.contains(Purposes.DOCUMENT) || purposes.contains(files.group.label())),

@@ -84,12 +84,11 @@ public final class LimitTerms {
         "a list has more than " + MAX_RULES + " name rules");
     limits
         .bounds()
-        .forEach(
-            (label, value) -> {
-              Optional<Bound> bound = Bound.labelled(label);
-              require(bound.isPresent(), "'" + Name.printable(label) + "' is not a limit");
-              bound.orElseThrow().require(value);
-            });
+        .forEach((label, value) -> {
+          Optional<Bound> bound = Bound.labelled(label);
+          require(bound.isPresent(), "'" + Name.printable(label) + "' is not a limit");
+          bound.orElseThrow().require(value);
+        });
   }
 
   private static void requireNames(AccessPolicy.Limits limits) {

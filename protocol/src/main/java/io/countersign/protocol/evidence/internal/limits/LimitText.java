@@ -31,9 +31,8 @@ public final class LimitText {
     fields.put(LimitTerms.EXCLUDE, quoted(limits.excluded()));
     fields.values().removeIf(String::isEmpty);
     Stream.of(Bound.values())
-        .forEach(
-            bound ->
-                bound.in(limits).ifPresent(value -> fields.put(bound.label(), bound.text(value))));
+        .forEach(bound ->
+            bound.in(limits).ifPresent(value -> fields.put(bound.label(), bound.text(value))));
     return fields;
   }
 
@@ -42,11 +41,10 @@ public final class LimitText {
     return String.join(
         ", ",
         rules.stream()
-            .map(
-                rule ->
-                    rule.startsWith(NameRule.SUBJECT)
-                        ? '"' + rule.replace("\\", "\\\\").replace("\"", "\\\"") + '"'
-                        : shown(rule))
+            .map(rule ->
+                rule.startsWith(NameRule.SUBJECT)
+                    ? '"' + rule.replace("\\", "\\\\").replace("\"", "\\\"") + '"'
+                    : shown(rule))
             .toList());
   }
 

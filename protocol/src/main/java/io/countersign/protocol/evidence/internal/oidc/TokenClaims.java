@@ -230,12 +230,11 @@ public final class TokenClaims {
     facts.put("actor", first("actor", "user_login"));
     facts.put("issuer", text("iss"));
     facts.values().removeIf(String::isEmpty);
-    facts.replaceAll(
-        (label, value) ->
-            value
-                .codePoints()
-                .mapToObj(point -> Name.isControl(point) ? "?" : Character.toString(point))
-                .collect(Collectors.joining()));
+    facts.replaceAll((label, value) ->
+        value
+            .codePoints()
+            .mapToObj(point -> Name.isControl(point) ? "?" : Character.toString(point))
+            .collect(Collectors.joining()));
     return Collections.unmodifiableMap(facts);
   }
 

@@ -38,11 +38,10 @@ public final class CardRequests {
   /** Returns the card that may sign for a requester now. */
   public static Optional<Ring.Agent> cardOf(Ring ring, String requester) {
     return ring.party(requester)
-        .filter(
-            party ->
-                Feature.CARD_REQUESTS.in(ring.formatVersion())
-                    && party.role() == Role.REQUESTER
-                    && !party.revoked())
+        .filter(party ->
+            Feature.CARD_REQUESTS.in(ring.formatVersion())
+                && party.role() == Role.REQUESTER
+                && !party.revoked())
         .flatMap(party -> ring.policy().requester(requester))
         .filter(rights -> rights.oidc() == null)
         .map(AccessPolicy.Requester::person)
@@ -58,11 +57,10 @@ public final class CardRequests {
         .person(name)
         .filter(person -> Feature.CARD_PROPOSALS.in(ring.formatVersion()))
         .filter(person -> ring.policy().delegations().role(name).isEmpty())
-        .flatMap(
-            person ->
-                ring.record().agentsFor(RingRecord.SWA).stream()
-                    .filter(one -> one.name().equals(name) && !one.revoked())
-                    .findFirst())
+        .flatMap(person ->
+            ring.record().agentsFor(RingRecord.SWA).stream()
+                .filter(one -> one.name().equals(name) && !one.revoked())
+                .findFirst())
         .flatMap(one -> ring.agent(name, one.device()))
         .filter(card -> !ring.revokes(card));
   }
@@ -82,12 +80,11 @@ public final class CardRequests {
     return content.policy().requesters().stream()
         .filter(requester -> requester.oidc() == null)
         .filter(requester -> isEligible(content.policy(), requester.person()))
-        .flatMap(
-            requester ->
-                content.record().agents().stream()
-                    .filter(card -> card.name().equals(requester.person()) && !card.revoked())
-                    .limit(1)
-                    .map(card -> new Right(requester, card.userKey())))
+        .flatMap(requester ->
+            content.record().agents().stream()
+                .filter(card -> card.name().equals(requester.person()) && !card.revoked())
+                .limit(1)
+                .map(card -> new Right(requester, card.userKey())))
         .toList();
   }
 
@@ -109,12 +106,11 @@ public final class CardRequests {
     SigningRequest request = signed.request();
     Ring.Agent card =
         cardOf(ring, request.requester())
-            .orElseThrow(
-                () ->
-                    new EvidenceException(
-                        "request:signature",
-                        "no card may sign for the requester %s: link a person with 'countersign member rights'"
-                            .formatted(request.requester())));
+            .orElseThrow(() ->
+                new EvidenceException(
+                    "request:signature",
+                    "no card may sign for the requester %s: link a person with 'countersign member rights'"
+                        .formatted(request.requester())));
     signed.jws().verify(ALGORITHM, card.serial(), card::verify, "request:signature");
     if (card.name().equals(request.requester())) {
       boolean certifiesMember =

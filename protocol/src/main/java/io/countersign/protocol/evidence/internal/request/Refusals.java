@@ -23,9 +23,8 @@ public final class Refusals {
     return new TreeMap<>(reasons)
         .entrySet().stream()
             .limit(MOST)
-            .map(
-                one ->
-                    (one.getKey() + ": " + one.getValue()).codePoints().limit(MOST_CHARS).toArray())
+            .map(one ->
+                (one.getKey() + ": " + one.getValue()).codePoints().limit(MOST_CHARS).toArray())
             .map(points -> new String(points, 0, points.length))
             .toList();
   }

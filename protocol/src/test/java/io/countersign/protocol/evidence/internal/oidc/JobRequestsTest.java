@@ -117,15 +117,13 @@ class JobRequestsTest {
     SignedRequest.verified(
         request(Map.of("repository", List.of("acme/x", "acme/app"))).jws().text(), ring);
 
-    assertThatThrownBy(
-            () ->
-                SignedRequest.verified(
-                    request(Map.of("repository", List.of("a", "b"))).jws().text(), ring))
+    assertThatThrownBy(() ->
+            SignedRequest.verified(
+                request(Map.of("repository", List.of("a", "b"))).jws().text(), ring))
         .hasMessageContaining("is the list 'a, b'");
-    assertThatThrownBy(
-            () ->
-                SignedRequest.verified(
-                    request(Map.of("repository", Map.of("name", "acme/app"))).jws().text(), ring))
+    assertThatThrownBy(() ->
+            SignedRequest.verified(
+                request(Map.of("repository", Map.of("name", "acme/app"))).jws().text(), ring))
         .hasMessageContaining("is an object");
   }
 
@@ -293,14 +291,10 @@ class JobRequestsTest {
             new AccessPolicy.Requester(MockIssuer.REQUESTER, "", List.of("main")),
             "admin key",
             new AccessPolicy.Requester(MockIssuer.REQUESTER, "", List.of("swa"), ISSUER.identity()))
-        .forEach(
-            (why, entry) ->
-                assertThatThrownBy(
-                        () ->
-                            RingChange.of(ring)
-                                .policy(policy -> policy.with(entry))
-                                .configuration(now))
-                    .hasMessageContaining(why));
+        .forEach((why, entry) ->
+            assertThatThrownBy(() ->
+                    RingChange.of(ring).policy(policy -> policy.with(entry)).configuration(now))
+                .hasMessageContaining(why));
   }
 
   private void acceptAndCall(MockIssuer.Job job, SignedRequest signed) {
@@ -362,14 +356,13 @@ class JobRequestsTest {
                 "oidc:signature", () -> allow(main, new MockIssuer().identity().keys(), claims),
                 "oidc:audience", this::demandKeyBinding));
 
-    changes.forEach(
-        (check, change) -> {
-          acceptAndCall(job, signed);
-          change.run();
-          refused(signed.jws(), check);
-          fails(() -> call(job, now), check);
-          allow(main, keys, claims);
-        });
+    changes.forEach((check, change) -> {
+      acceptAndCall(job, signed);
+      change.run();
+      refused(signed.jws(), check);
+      fails(() -> call(job, now), check);
+      allow(main, keys, claims);
+    });
     allow(List.of(), keys, claims);
     refused(signed.jws(), "request:rights");
     new TestPeople(MADE).takeInVersion4(ring, RingChange.of(ring).revoke(MockIssuer.REQUESTER));

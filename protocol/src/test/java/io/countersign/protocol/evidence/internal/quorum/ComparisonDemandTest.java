@@ -114,10 +114,9 @@ class ComparisonDemandTest {
 
   private static Stream<FormatGroup> groupsToCompare(KeyType type, boolean enclosed) {
     return Stream.of(FormatGroup.values())
-        .filter(
-            group ->
-                Comparison.isDemanded(
-                    new FileLimits(group, FileLimits.Compare.DIGESTS, List.of()), type, enclosed));
+        .filter(group ->
+            Comparison.isDemanded(
+                new FileLimits(group, FileLimits.Compare.DIGESTS, List.of()), type, enclosed));
   }
 
   private static Comparison demand(Seen needed) {

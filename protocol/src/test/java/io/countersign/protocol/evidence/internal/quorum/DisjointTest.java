@@ -25,15 +25,14 @@ class DisjointTest {
   }
 
   private static List<Set<String>> draw(Random random, int count, int people, int least) {
-    return Stream.generate(
-            () ->
-                Set.copyOf(
-                    random
-                        .ints(0, people)
-                        .distinct()
-                        .limit(least + random.nextInt(3))
-                        .mapToObj(String::valueOf)
-                        .toList()))
+    return Stream.generate(() ->
+            Set.copyOf(
+                random
+                    .ints(0, people)
+                    .distinct()
+                    .limit(least + random.nextInt(3))
+                    .mapToObj(String::valueOf)
+                    .toList()))
         .limit(count)
         .toList();
   }

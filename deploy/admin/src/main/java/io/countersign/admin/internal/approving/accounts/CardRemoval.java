@@ -91,11 +91,10 @@ public record CardRemoval(RingHome here, String name, Collection<String> losing)
         .forEach(node -> node.store().list().forEach(account -> present.add(account.name())));
     Delegations kept = ring.policy().delegations();
     return ring.record().cards().keySet().stream()
-        .filter(
-            card ->
-                !present.contains(card)
-                    && !kept.trustedBy(card).isEmpty()
-                    && nodes.containsAll(kept.trustedBy(card)))
+        .filter(card ->
+            !present.contains(card)
+                && !kept.trustedBy(card).isEmpty()
+                && nodes.containsAll(kept.trustedBy(card)))
         .collect(Collectors.toSet());
   }
 

@@ -86,12 +86,11 @@ public final class ConsoleNodes {
 
     private NodeConfig.Console settings() {
       return console()
-          .orElseThrow(
-              () ->
-                  new AdminException(
-                      Reason.LOCAL,
-                      "%s has no console: run 'countersign node configure %s --console URL', and restart the node"
-                          .formatted(name(), name())));
+          .orElseThrow(() ->
+              new AdminException(
+                  Reason.LOCAL,
+                  "%s has no console: run 'countersign node configure %s --console URL', and restart the node"
+                      .formatted(name(), name())));
     }
   }
 

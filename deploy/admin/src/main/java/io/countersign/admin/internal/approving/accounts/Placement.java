@@ -29,14 +29,13 @@ public record Placement(Ring ring, String name, List<String> devices) {
     }
     List<SoleHolders.Approver> more = new ArrayList<>();
     devices.forEach(device -> more.add(new SoleHolders.Approver(name, device, node)));
-    expected.forEach(
-        (other, invitedTo) -> {
-          if (!other.equals(name) && ring.agent(other).isEmpty()) {
-            Names.devices(ring, List.of("all")).stream()
-                .filter(device -> List.of("all", device).contains(invitedTo))
-                .forEach(device -> more.add(new SoleHolders.Approver(other, device, node)));
-          }
-        });
+    expected.forEach((other, invitedTo) -> {
+      if (!other.equals(name) && ring.agent(other).isEmpty()) {
+        Names.devices(ring, List.of("all")).stream()
+            .filter(device -> List.of("all", device).contains(invitedTo))
+            .forEach(device -> more.add(new SoleHolders.Approver(other, device, node)));
+      }
+    });
     return ring.configuration().keyRecords().stream()
         .filter(key -> SmallestSets.couldSignAlone(ring.configuration(), key, node, more))
         .map(key -> key.name())

@@ -102,17 +102,15 @@ public record RebuilderChange(String key, List<Offered> offers, boolean keepPeop
           List.of());
     }
     return ring.record().agents().stream()
-        .filter(
-            known ->
-                known.name().equals(card.name())
-                    && !known.revoked()
-                    && ApproverChanges.isEnrolled(ring, card))
+        .filter(known ->
+            known.name().equals(card.name())
+                && !known.revoked()
+                && ApproverChanges.isEnrolled(ring, card))
         .findFirst()
-        .orElseThrow(
-            () ->
-                Names.mistake(
-                    "the ring has revoked %s, or lists another card: see 'countersign member replace-card'; its .enrol file is in keys/ of its node"
-                        .formatted(card.name())));
+        .orElseThrow(() ->
+            Names.mistake(
+                "the ring has revoked %s, or lists another card: see 'countersign member replace-card'; its .enrol file is in keys/ of its node"
+                    .formatted(card.name())));
   }
 
   private static RingRecord.AgentEntry withKeys(RingRecord.AgentEntry agent, Stream<String> keys) {
@@ -139,10 +137,9 @@ public record RebuilderChange(String key, List<Offered> offers, boolean keepPeop
     AccessPolicy.Machine machine =
         policy
             .machine(name)
-            .orElseGet(
-                () ->
-                    new AccessPolicy.Machine(
-                        name, enrolment.isEmpty() ? unrestricted(policy) : List.of(), enrolment));
+            .orElseGet(() ->
+                new AccessPolicy.Machine(
+                    name, enrolment.isEmpty() ? unrestricted(policy) : List.of(), enrolment));
     List<MachineRule> present =
         machine.rules().stream().filter(rule -> rule.allowsKey(key)).toList();
     MachineRule added =
@@ -151,11 +148,10 @@ public record RebuilderChange(String key, List<Offered> offers, boolean keepPeop
             : present.stream()
                 .flatMap(rule -> narrowed(rule).stream())
                 .findFirst()
-                .orElseThrow(
-                    () ->
-                        Names.mistake(
-                            "no rule of %s allows a file for key %s: change that with 'countersign member rules'"
-                                .formatted(name, key)));
+                .orElseThrow(() ->
+                    Names.mistake(
+                        "no rule of %s allows a file for key %s: change that with 'countersign member rules'"
+                            .formatted(name, key)));
     return policy.with(
         new AccessPolicy.Machine(
             name,

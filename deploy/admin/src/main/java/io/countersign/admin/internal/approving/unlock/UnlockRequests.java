@@ -57,12 +57,11 @@ public final class UnlockRequests {
    */
   public static boolean isStale(LocksView locks, String key) {
     return locks.shares().stream()
-        .anyMatch(
-            share ->
-                share.key().equals(key)
-                    && share.state().equals(LockState.LOCKED)
-                    && !OpenShares.isLost(share)
-                    && !share.problem().isEmpty());
+        .anyMatch(share ->
+            share.key().equals(key)
+                && share.state().equals(LockState.LOCKED)
+                && !OpenShares.isLost(share)
+                && !share.problem().isEmpty());
   }
 
   /** Like {@link #file(Session, String, String)}, for a report of the locks that the caller has. */
@@ -81,10 +80,9 @@ public final class UnlockRequests {
         session.api().requests().stream()
             .filter(view -> !view.over() && view.key().equals(name))
             .filter(view -> !isLinked(ring, view.requester(), session.config().requester()))
-            .filter(
-                view ->
-                    isFiledWithOrder(ring, view)
-                        || (view.name().equals(title) && serves(view.devices(), devices)))
+            .filter(view ->
+                isFiledWithOrder(ring, view)
+                    || (view.name().equals(title) && serves(view.devices(), devices)))
             .findFirst();
     if (open.isPresent() || devices.isEmpty()) {
       return open;
@@ -101,9 +99,8 @@ public final class UnlockRequests {
         && custody.unlock(view.key()).equals(Custody.Storage.REQUEST)
         && custody
             .reshare(view.key())
-            .filter(
-                order ->
-                    AdvanceUnlock.sequence(view.name()).equals(Optional.of(order.ordered() + 1)))
+            .filter(order ->
+                AdvanceUnlock.sequence(view.name()).equals(Optional.of(order.ordered() + 1)))
             .isPresent();
   }
 

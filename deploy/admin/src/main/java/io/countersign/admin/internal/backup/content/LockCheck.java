@@ -72,9 +72,8 @@ public final class LockCheck {
   public boolean isAsRemembered(Ring.KeySet key, byte[] content) {
     requireForm(key, content);
     return current.entrySet().stream()
-        .allMatch(
-            entry ->
-                remembered.getOrDefault(entry.getKey(), entry.getValue()).equals(entry.getValue()));
+        .allMatch(entry ->
+            remembered.getOrDefault(entry.getKey(), entry.getValue()).equals(entry.getValue()));
   }
 
   /** Throws an {@link AdminException} if the content of a key's lock file is damaged. */
@@ -117,11 +116,10 @@ public final class LockCheck {
     check(
         shareFiles.isEmpty() || shareFiles.size() >= sharing.phf().size(),
         "a part of the share is missing");
-    shareFiles.forEach(
-        (name, box) -> {
-          requireBox(box);
-          addDigest(box.ephemeral(), List.of(name, box.sealed()));
-        });
+    shareFiles.forEach((name, box) -> {
+      requireBox(box);
+      addDigest(box.ephemeral(), List.of(name, box.sealed()));
+    });
   }
 
   private static void requireBox(SealedBox box) {

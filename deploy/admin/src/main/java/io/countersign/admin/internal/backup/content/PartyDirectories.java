@@ -93,15 +93,14 @@ public final class PartyDirectories {
   public static Ring.Party requireEligible(Ring ring, String name) {
     Ring.Party party =
         ring.party(name)
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        Reason.LOCAL,
-                        "ring %s has no member '%s'; it has %s"
-                            .formatted(
-                                ring.name(),
-                                Name.printable(name),
-                                ring.parties().stream().map(Ring.Party::name).toList())));
+            .orElseThrow(() ->
+                new AdminException(
+                    Reason.LOCAL,
+                    "ring %s has no member '%s'; it has %s"
+                        .formatted(
+                            ring.name(),
+                            Name.printable(name),
+                            ring.parties().stream().map(Ring.Party::name).toList())));
     if (party.revoked()) {
       throw new AdminException(Reason.REFUSED, name + " is revoked, and needs no backup");
     }

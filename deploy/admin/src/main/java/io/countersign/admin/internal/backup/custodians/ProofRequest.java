@@ -54,10 +54,9 @@ public record ProofRequest(int v, PieceExchange.Request proof, List<Lock> locks)
       UnlockGroup group = lock.group();
       if (!Name.isValid(group.key())
           || headers.stream()
-              .noneMatch(
-                  one ->
-                      one.party().equals(group.device())
-                          && one.fingerprint().equals(group.ring().hex()))) {
+              .noneMatch(one ->
+                  one.party().equals(group.device())
+                      && one.fingerprint().equals(group.ring().hex()))) {
         throw new EvidenceException("release", "it has a lock of none of its backups");
       }
     }
@@ -110,12 +109,11 @@ public record ProofRequest(int v, PieceExchange.Request proof, List<Lock> locks)
   /** Returns a card's answers to the locks in which it has a part. */
   public List<UnlockAnswer> unlock(ApproverCard card) {
     return CardAgreement.of(card).stream()
-        .flatMap(
-            key ->
-                locks.stream()
-                    .map(lock -> lock.offer(proof))
-                    .filter(offer -> offer.asks(card.name(), key))
-                    .map(offer -> OffersAtCard.answer(offer, offer.id(), card.name(), key)))
+        .flatMap(key ->
+            locks.stream()
+                .map(lock -> lock.offer(proof))
+                .filter(offer -> offer.asks(card.name(), key))
+                .map(offer -> OffersAtCard.answer(offer, offer.id(), card.name(), key)))
         .toList();
   }
 

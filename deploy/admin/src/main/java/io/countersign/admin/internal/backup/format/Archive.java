@@ -41,11 +41,10 @@ public final class Archive {
   public static void pack(OutputStream out, Source source) throws IOException {
     try (ZipOutputStream zip = new ZipOutputStream(out)) {
       zip.setLevel(Deflater.BEST_SPEED);
-      source.visit(
-          (name, content) -> {
-            zip.putNextEntry(new ZipEntry(name));
-            content.transferTo(zip);
-          });
+      source.visit((name, content) -> {
+        zip.putNextEntry(new ZipEntry(name));
+        content.transferTo(zip);
+      });
     }
   }
 

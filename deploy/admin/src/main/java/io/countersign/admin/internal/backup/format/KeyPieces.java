@@ -51,15 +51,13 @@ public final class KeyPieces {
     return header.pieces().stream()
         .filter(piece -> piece.custodian().agreement().equals(own))
         .findFirst()
-        .map(
-            piece ->
-                Box.open(card, header.context("piece"), piece.sealed())
-                    .orElseThrow(
-                        () ->
-                            new AdminException(
-                                Reason.INTEGRITY,
-                                "the piece of %s does not open for %s: its description was altered, so get the file again"
-                                    .formatted(piece.custodian().name(), header.describe()))));
+        .map(piece ->
+            Box.open(card, header.context("piece"), piece.sealed())
+                .orElseThrow(() ->
+                    new AdminException(
+                        Reason.INTEGRITY,
+                        "the piece of %s does not open for %s: its description was altered, so get the file again"
+                            .formatted(piece.custodian().name(), header.describe()))));
   }
 
   /** Adds a decrypted piece, and returns false if it is not one of this backup. */

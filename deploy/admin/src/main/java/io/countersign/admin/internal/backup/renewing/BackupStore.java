@@ -396,12 +396,11 @@ public final class BackupStore {
 
   private static <T> FutureTask<T> readInBackground(InputStream pipe, Reader<T> reader) {
     FutureTask<T> task =
-        new FutureTask<>(
-            () -> {
-              try (pipe) {
-                return reader.read(pipe);
-              }
-            });
+        new FutureTask<>(() -> {
+          try (pipe) {
+            return reader.read(pipe);
+          }
+        });
     DaemonThreads.start("backup-store", task);
     return task;
   }

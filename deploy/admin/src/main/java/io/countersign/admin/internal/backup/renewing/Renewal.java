@@ -170,10 +170,9 @@ public final class Renewal {
 
   private static Ring ring(RingFolder folder) throws IOException {
     return KnownRing.offline(folder)
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    Reason.LOCAL, folder.path() + " has no records: run this on a node's machine"));
+        .orElseThrow(() ->
+            new AdminException(
+                Reason.LOCAL, folder.path() + " has no records: run this on a node's machine"));
   }
 
   private static void awaitUnit(RingFolder folder, StandbyReport report, Listener listener)
@@ -269,19 +268,18 @@ public final class Renewal {
                 ? StandbyReport.renewal(folder).problem()
                 : "this host has no store for its backups")
         .filter(problem -> !problem.isEmpty())
-        .map(
-            problem ->
-                new Finding(
-                    FindingCause.BACKUP_DUE,
-                    SUBJECT,
-                    State.NEEDS_STEP,
-                    problem,
-                    Stream.concat(
-                            reported(folder, ring).stream()
-                                .filter(one -> one.has(FindingCause.BACKUP_STORE_FAILING))
-                                .flatMap(one -> one.cure().stream()),
-                            Stream.of(Cures.at(ring, node, step)))
-                        .toList()));
+        .map(problem ->
+            new Finding(
+                FindingCause.BACKUP_DUE,
+                SUBJECT,
+                State.NEEDS_STEP,
+                problem,
+                Stream.concat(
+                        reported(folder, ring).stream()
+                            .filter(one -> one.has(FindingCause.BACKUP_STORE_FAILING))
+                            .flatMap(one -> one.cure().stream()),
+                        Stream.of(Cures.at(ring, node, step)))
+                    .toList()));
   }
 
   private static List<Finding> reported(RingFolder folder, Ring ring) {

@@ -67,12 +67,11 @@ public record RenewedFile(
   private static List<Locked> lockedShares(Ring ring, Custody.Copy content) {
     String copy = RenewingBackups.of(ring, content.party()).orElseThrow().id();
     return content.locks().stream()
-        .map(
-            lock ->
-                new Locked(
-                    copy,
-                    lock,
-                    Set.copyOf(ring.key(lock.key()).orElseThrow().record().families().values())))
+        .map(lock ->
+            new Locked(
+                copy,
+                lock,
+                Set.copyOf(ring.key(lock.key()).orElseThrow().record().families().values())))
         .toList();
   }
 
@@ -142,9 +141,8 @@ public record RenewedFile(
   List<Name> fallbacks(Collection<String> all, Predicate<Name> usable) {
     List<Name> earlier = predecessors(all);
     return lockedSince.stream()
-        .flatMap(
-            since ->
-                earlier.stream().filter(other -> other.record() >= since).filter(usable).limit(1))
+        .flatMap(since ->
+            earlier.stream().filter(other -> other.record() >= since).filter(usable).limit(1))
         .distinct()
         .toList();
   }

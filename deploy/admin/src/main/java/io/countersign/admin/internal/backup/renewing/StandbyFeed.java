@@ -110,12 +110,11 @@ public final class StandbyFeed {
     Ring ring = local.ring();
     Custody.Copy copy =
         HotStandbys.of(ring, device)
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        Reason.REFUSED,
-                        "%s has no hot standby: run 'countersign backup %s --standby FILE --hot' where a requester is"
-                            .formatted(device, device)));
+            .orElseThrow(() ->
+                new AdminException(
+                    Reason.REFUSED,
+                    "%s has no hot standby: run 'countersign backup %s --standby FILE --hot' where a requester is"
+                        .formatted(device, device)));
     StandbyReport report = StandbyReport.feed(folder, copy.id());
     try (ProcessLock held = report.begin()) {
       Objects.requireNonNull(held);

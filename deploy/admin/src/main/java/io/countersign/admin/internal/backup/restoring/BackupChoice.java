@@ -183,11 +183,10 @@ final class BackupChoice {
     source.nodes().forEach(node -> nodes.put(node, new ArrayList<>()));
     files.stream()
         .sorted(Comparator.comparing(BackupStore.Stored::time))
-        .forEachOrdered(
-            file ->
-                nodes
-                    .computeIfAbsent(file.node().orElseThrow(), node -> new ArrayList<>())
-                    .add(0, file));
+        .forEachOrdered(file ->
+            nodes
+                .computeIfAbsent(file.node().orElseThrow(), node -> new ArrayList<>())
+                .add(0, file));
     return nodes;
   }
 

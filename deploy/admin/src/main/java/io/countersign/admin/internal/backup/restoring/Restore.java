@@ -218,9 +218,8 @@ public record Restore(
       Originals.requireGone(
           folder(), known.ring(), names(missing), replaced.running(missing), listener);
       if (cards.isEmpty() && answers.isEmpty()) {
-        missing.forEach(
-            file ->
-                plainNotice(known.ring(), file, Optional.empty()).ifPresent(listener::progress));
+        missing.forEach(file ->
+            plainNotice(known.ring(), file, Optional.empty()).ifPresent(listener::progress));
         return new NeedsPieces(exchange.request(missing));
       }
     }
@@ -273,10 +272,9 @@ public record Restore(
     return allowed
         .current()
         .filter(current -> allowed.excludes(own))
-        .map(
-            current ->
-                "WARNING: the ring does not allow this machine's build, so a device would not sign with it. Before you start the nodes, install the release for which 'countersign node software' prints "
-                    + current.hash());
+        .map(current ->
+            "WARNING: the ring does not allow this machine's build, so a device would not sign with it. Before you start the nodes, install the release for which 'countersign node software' prints "
+                + current.hash());
   }
 
   private static List<String> names(List<BackupFile> files) {

@@ -54,10 +54,9 @@ public record RestorePreview(
       Optional<String> doubt =
           Optional.of(String.join(", ", changedLocks))
               .filter(keys -> !keys.isEmpty())
-              .map(
-                  keys ->
-                      "the lock of %s in %s differs from the one that this host last backed up, so one of them is damaged: keep the other files until the key has signed"
-                          .formatted(keys, file.path().getFileName()));
+              .map(keys ->
+                  "the lock of %s in %s differs from the one that this host last backed up, so one of them is damaged: keep the other files until the key has signed"
+                      .formatted(keys, file.path().getFileName()));
       return new RestorePreview(file, key, protections.stream().findFirst(), damage, doubt);
     } finally {
       shares.forget();

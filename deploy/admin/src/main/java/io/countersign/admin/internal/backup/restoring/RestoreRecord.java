@@ -217,12 +217,11 @@ public final class RestoreRecord {
 
   private static boolean hasOpenChange(Session session) throws InterruptedException {
     return session.api().requests().stream()
-        .anyMatch(
-            request ->
-                !request.over()
-                    && request.key().equals(RingRecord.SWA)
-                    && request.name().equals(RecordName.ordinary(session.ring()))
-                    && request.requester().equals(session.config().requester()));
+        .anyMatch(request ->
+            !request.over()
+                && request.key().equals(RingRecord.SWA)
+                && request.name().equals(RecordName.ordinary(session.ring()))
+                && request.requester().equals(session.config().requester()));
   }
 
   /**
@@ -284,11 +283,9 @@ public final class RestoreRecord {
       List<String> devices =
           session.ring().inForce(Role.DEVICE).stream()
               .map(Ring.Party::name)
-              .filter(
-                  name ->
-                      tickets.stream()
-                          .anyMatch(
-                              one -> one.party().equals(name) && !one.isListed(session.ring())))
+              .filter(name ->
+                  tickets.stream()
+                      .anyMatch(one -> one.party().equals(name) && !one.isListed(session.ring())))
               .toList();
       while (true) {
         try {

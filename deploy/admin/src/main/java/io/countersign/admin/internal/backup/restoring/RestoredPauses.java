@@ -53,11 +53,10 @@ final class RestoredPauses implements Consumer<LogRecord> {
     List<String> lines = new ArrayList<>();
     pauseFile
         .read()
-        .ifPresent(
-            text ->
-                lines.add(
-                    "%s stays paused at its site (%s): once the danger is over, run 'countersign resume --device %s'"
-                        .formatted(device, text, device)));
+        .ifPresent(text ->
+            lines.add(
+                "%s stays paused at its site (%s): once the danger is over, run 'countersign resume --device %s'"
+                    .formatted(device, text, device)));
     // An unreadable entry is reported by the device when it starts.
     List<SignedPause> inForce =
         replay.memory().isPresent() ? replay.ledger().pauses().inForce() : List.of();

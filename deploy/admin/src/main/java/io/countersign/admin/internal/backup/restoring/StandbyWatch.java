@@ -294,13 +294,12 @@ public final class StandbyWatch {
     confirmed = Optional.of(ticker.after(CONFIRM));
     confirmation
         .send(new ReceiptExchange(folder, ring), BackupFile.read(kept))
-        .ifPresent(
-            why ->
-                restore
-                    .listener()
-                    .progress(
-                        "no coordinator took the receipt, so monitoring will call this standby stale: "
-                            + why));
+        .ifPresent(why ->
+            restore
+                .listener()
+                .progress(
+                    "no coordinator took the receipt, so monitoring will call this standby stale: "
+                        + why));
   }
 
   private void requireListed(Ring ring, BackupHeader header) throws IOException {

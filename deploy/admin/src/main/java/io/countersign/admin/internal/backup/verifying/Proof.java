@@ -90,12 +90,11 @@ public record Proof(
     List<String> needs =
         pieces.entrySet().stream()
             .filter(one -> one.getValue().lacking() > 0)
-            .map(
-                one ->
-                    need(
-                        one.getKey().header().party(),
-                        one.getValue().lacking(),
-                        one.getValue().absent()))
+            .map(one ->
+                need(
+                    one.getKey().header().party(),
+                    one.getValue().lacking(),
+                    one.getValue().absent()))
             .toList();
     if (!needs.isEmpty()) {
       return new Waiting(new ProofRequest(ProofRequest.VERSION, request, List.of()), needs);
@@ -165,11 +164,9 @@ public record Proof(
       try {
         check
             .lock(key)
-            .ifPresent(
-                lock ->
-                    locks.add(
-                        new Locked(
-                            file, check, key, lock, ProofRequest.Lock.of(lock).offer(request))));
+            .ifPresent(lock ->
+                locks.add(
+                    new Locked(file, check, key, lock, ProofRequest.Lock.of(lock).offer(request))));
       } catch (EvidenceException e) {
         throw damagedLock(file, key);
       }

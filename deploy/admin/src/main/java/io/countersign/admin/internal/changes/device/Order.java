@@ -59,11 +59,10 @@ public final class Order {
       change.put(machine.entry()).policy(policy -> policy.with(machine.policy()));
     }
     ring.guard(model)
-        .ifPresent(
-            like -> {
-              GuardPolicy guard = GuardPolicy.of(device.name(), like.heartbeat());
-              guards.add(like.asked().map(guard::asking).orElse(guard));
-            });
+        .ifPresent(like -> {
+          GuardPolicy guard = GuardPolicy.of(device.name(), like.heartbeat());
+          guards.add(like.asked().map(guard::asking).orElse(guard));
+        });
     guards.forEach(change::guard);
     holders.add(device);
     registered.add(device);
@@ -178,10 +177,9 @@ public final class Order {
   /** Returns a key that would have fewer than t devices without these, if there is one. */
   static Optional<Ring.KeySet> dependsOn(Ring ring, List<String> gone) {
     return keysOf(ring, gone).stream()
-        .filter(
-            key ->
-                devices(ring, key).stream().filter(device -> !gone.contains(device)).count()
-                    < key.record().threshold())
+        .filter(key ->
+            devices(ring, key).stream().filter(device -> !gone.contains(device)).count()
+                < key.record().threshold())
         .findFirst();
   }
 
@@ -192,12 +190,11 @@ public final class Order {
    */
   Order retire(List<String> leaving, List<String> atOnce) {
     dependsOn(ring, atOnce)
-        .ifPresent(
-            key -> {
-              throw Names.refused(
-                  "without %s, key %s has fewer than the %d devices that must deal its new shares: leave out --revoke-now"
-                      .formatted(String.join(", ", atOnce), key.name(), key.record().threshold()));
-            });
+        .ifPresent(key -> {
+          throw Names.refused(
+              "without %s, key %s has fewer than the %d devices that must deal its new shares: leave out --revoke-now"
+                  .formatted(String.join(", ", atOnce), key.name(), key.record().threshold()));
+        });
     for (String device : leaving) {
       if (atOnce.contains(device) || ring.revokes(device)) {
         change.retire(device);
@@ -231,9 +228,8 @@ public final class Order {
 
   /** Sets the time between a key's scheduled refreshes; zero for never. */
   Order schedule(Ring.KeySet key, Duration every) {
-    change.custody(
-        all ->
-            all.with(new Custody.Storage(key.name(), all.unlock(key.name()), every.toSeconds())));
+    change.custody(all ->
+        all.with(new Custody.Storage(key.name(), all.unlock(key.name()), every.toSeconds())));
     return this;
   }
 

@@ -86,15 +86,13 @@ public final class RebuildOrder {
       Optional<JoinRequest> interim =
           request
               .node(Role.COORDINATOR)
-              .filter(
-                  one ->
-                      Rebuilding.isOnlyCoordinator(ring, one.name())
-                          && !PartyChanges.isListed(ring, one))
-              .filter(
-                  one ->
-                      ring.interimCoordinator()
-                          .filter(known -> known.party().equals(one.party()))
-                          .isEmpty());
+              .filter(one ->
+                  Rebuilding.isOnlyCoordinator(ring, one.name())
+                      && !PartyChanges.isListed(ring, one))
+              .filter(one ->
+                  ring.interimCoordinator()
+                      .filter(known -> known.party().equals(one.party()))
+                      .isEmpty());
       if (interim.isPresent()) {
         if (served) {
           throw notLost(interim.get().name(), Role.COORDINATOR);
@@ -129,11 +127,10 @@ public final class RebuildOrder {
         .filter(old -> old.role() != Role.REQUESTER && old.address().equals(node.party().address()))
         .filter(old -> old.name().equals(node.name()) || ring.party(node.name()).isEmpty())
         .reduce((earlier, later) -> later)
-        .orElseThrow(
-            () ->
-                Names.refused(
-                    node.name()
-                        + " replaces no node at its address: repeat 'countersign ring rebuild' with a new welcome file"));
+        .orElseThrow(() ->
+            Names.refused(
+                node.name()
+                    + " replaces no node at its address: repeat 'countersign ring rebuild' with a new welcome file"));
   }
 
   private static boolean isServed(Session session) throws IOException, InterruptedException {
@@ -180,10 +177,9 @@ public final class RebuildOrder {
             Stream.concat(
                     Stream.of(device),
                     others.stream()
-                        .filter(
-                            one ->
-                                one.role() == Role.HEARTBEAT
-                                    && one.name().equals(device.name() + RingSites.SOURCE_SUFFIX)))
+                        .filter(one ->
+                            one.role() == Role.HEARTBEAT
+                                && one.name().equals(device.name() + RingSites.SOURCE_SUFFIX)))
                 .toList();
         others.removeAll(site);
         warnings.addAll(replaceSite(ring, order, old.get(), site));
@@ -230,23 +226,21 @@ public final class RebuildOrder {
         .filter(old -> old.address().equals(device.party().address()))
         .map(Ring.Party::name)
         .findFirst()
-        .orElseThrow(
-            () ->
-                Names.refused(
-                    "the ring has no device at %s: repeat 'countersign ring rebuild' there with a new welcome file"
-                        .formatted(device.party().address())));
+        .orElseThrow(() ->
+            Names.refused(
+                "the ring has no device at %s: repeat 'countersign ring rebuild' there with a new welcome file"
+                    .formatted(device.party().address())));
   }
 
   private static List<String> replaceSite(
       Ring ring, Order order, String old, List<JoinRequest> site) {
     site.forEach(node -> PartyChanges.requireUnused(ring, node.name()));
     Order.dependsOn(ring, List.of(old))
-        .ifPresent(
-            key -> {
-              throw Names.refused(
-                  "without %s, key %s has too few devices to deal new shares: restore a backup of it"
-                      .formatted(old, key.name()));
-            });
+        .ifPresent(key -> {
+          throw Names.refused(
+              "without %s, key %s has too few devices to deal new shares: restore a backup of it"
+                  .formatted(old, key.name()));
+        });
     JoinRequest device = site.get(0);
     return order
         .register(
@@ -282,11 +276,10 @@ public final class RebuildOrder {
     }
     ring.agentsAt(node.name()).stream()
         .filter(one -> !one.revoked())
-        .forEach(
-            machine ->
-                warnings.add(
-                    "The machine %s needs a new card: 'countersign member replace-card'."
-                        .formatted(machine.name())));
+        .forEach(machine ->
+            warnings.add(
+                "The machine %s needs a new card: 'countersign member replace-card'."
+                    .formatted(machine.name())));
     return warnings;
   }
 

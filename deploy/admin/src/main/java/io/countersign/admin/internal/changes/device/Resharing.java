@@ -129,22 +129,20 @@ final class Resharing {
     if (joining.stream().noneMatch(remote::has)) {
       updater.summarizeBy(LocalOrderSummary::folded);
     }
-    updater.whenSigned(
-        () -> {
-          if (!joining.stream().allMatch(remote::has)) {
-            install();
-          }
-          remote.welcome(updater, home);
-        });
-    updater.whenActive(
-        () -> {
-          new Follower(updater, new Follower.Goal(names, joining, leaving)).follow();
-          List<String> removed = new ArrayList<>();
-          for (String device : leaving) {
-            removed.addAll(local.remove(device, updater::progress));
-          }
-          updater.report("removed", removed);
-        });
+    updater.whenSigned(() -> {
+      if (!joining.stream().allMatch(remote::has)) {
+        install();
+      }
+      remote.welcome(updater, home);
+    });
+    updater.whenActive(() -> {
+      new Follower(updater, new Follower.Goal(names, joining, leaving)).follow();
+      List<String> removed = new ArrayList<>();
+      for (String device : leaving) {
+        removed.addAll(local.remove(device, updater::progress));
+      }
+      updater.report("removed", removed);
+    });
     boolean removes = leaving.stream().anyMatch(updater.folder().nodeNames()::contains);
     updater.laterSteps().neededOnlyIf(removes || !joining.isEmpty());
     if (removes) {
@@ -157,11 +155,10 @@ final class Resharing {
     Map<String, String> installed = local.install(updater.session());
     updater.report("installed", installed);
     if (new LocalRing(updater.folder()).supervisor().isEmpty()) {
-      installed.forEach(
-          (name, place) ->
-              updater.progress(
-                  "no supervisor runs, so start %s yourself: countersign node run --conf %s/node.conf"
-                      .formatted(name, place)));
+      installed.forEach((name, place) ->
+          updater.progress(
+              "no supervisor runs, so start %s yourself: countersign node run --conf %s/node.conf"
+                  .formatted(name, place)));
     } else if (!installed.isEmpty()) {
       updater.progress("the supervisor starts them; until they answer, they are reported as down");
     }

@@ -122,9 +122,8 @@ record SiteSwap(Ring ring, List<NewDevice> joining, Optional<String> replaced) {
     }
     return replaced
         .flatMap(old -> RingSites.coordinator(ring, old))
-        .map(
-            only ->
-                "%s is the only coordinator, and stays on its host. To move it, use 'countersign node address'."
-                    .formatted(only));
+        .map(only ->
+            "%s is the only coordinator, and stays on its host. To move it, use 'countersign node address'."
+                .formatted(only));
   }
 }

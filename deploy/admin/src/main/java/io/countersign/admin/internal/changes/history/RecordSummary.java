@@ -45,12 +45,11 @@ public record RecordSummary(
     lines.add("ring %s, record %d".formatted(ring, record));
     lines.add("  hash     " + hash);
     lines.add("  revoked  " + (revoked.isEmpty() ? "nobody" : String.join(", ", revoked)));
-    certificates.forEach(
-        (party, end) -> {
-          if (!revoked.contains(party)) {
-            lines.add("  %-16s certificate until %s".formatted(party, end));
-          }
-        });
+    certificates.forEach((party, end) -> {
+      if (!revoked.contains(party)) {
+        lines.add("  %-16s certificate until %s".formatted(party, end));
+      }
+    });
     cards.forEach((approver, end) -> lines.add("  %-16s card until %s".formatted(approver, end)));
     return lines;
   }

@@ -68,11 +68,10 @@ public record Installation(
             ? JoinRequest.read(joinRequest)
             : host.get()
                 .node(Role.COORDINATOR)
-                .orElseThrow(
-                    () ->
-                        new AdminException(
-                            Reason.LOCAL,
-                            joinRequest + " has no coordinator, so this machine needs no command"));
+                .orElseThrow(() ->
+                    new AdminException(
+                        Reason.LOCAL,
+                        joinRequest + " has no coordinator, so this machine needs no command"));
     if (words.isEmpty()) {
       throw new AdminException(
           Reason.LOCAL,
@@ -142,14 +141,13 @@ public record Installation(
     Optional<Octets> known = installer.knownFingerprint();
     requireTrusted(ring, known);
     settings.check(ring);
-    apis.forEach(
-        (name, address) -> {
-          JoinRequest.endpoint(address);
-          if (ring.party(name).filter(party -> party.role() == Role.COORDINATOR).isEmpty()) {
-            throw new AdminException(
-                Reason.LOCAL, "--api: the ring has no coordinator '" + Name.printable(name) + "'");
-          }
-        });
+    apis.forEach((name, address) -> {
+      JoinRequest.endpoint(address);
+      if (ring.party(name).filter(party -> party.role() == Role.COORDINATOR).isEmpty()) {
+        throw new AdminException(
+            Reason.LOCAL, "--api: the ring has no coordinator '" + Name.printable(name) + "'");
+      }
+    });
     Map<String, String> installed = installer.installNewcomers(settings);
     if (installed.isEmpty() && known.isEmpty()) {
       throw new AdminException(

@@ -335,10 +335,9 @@ public final class Installer {
       config.set(
           key,
           wanted.stream()
-              .map(
-                  one ->
-                      "{ coordinator = \"%s\", %s }"
-                          .formatted(one.name(), ConfigFile.fields(one.api())))
+              .map(one ->
+                  "{ coordinator = \"%s\", %s }"
+                      .formatted(one.name(), ConfigFile.fields(one.api())))
               .toList());
       return config.save();
     }
@@ -348,12 +347,11 @@ public final class Installer {
   /** Returns the API addresses of the unrevoked coordinators among these, after their moves. */
   private static Map<String, Endpoint> apis(Ring ring, Map<String, String> known) {
     Map<String, Endpoint> apis = new LinkedHashMap<>();
-    known.forEach(
-        (name, address) -> {
-          if (ring.inForce(Role.COORDINATOR).stream().anyMatch(one -> one.name().equals(name))) {
-            apis.put(name, Moves.port(ring, name, Endpoint.parse(address)));
-          }
-        });
+    known.forEach((name, address) -> {
+      if (ring.inForce(Role.COORDINATOR).stream().anyMatch(one -> one.name().equals(name))) {
+        apis.put(name, Moves.port(ring, name, Endpoint.parse(address)));
+      }
+    });
     return apis;
   }
 }

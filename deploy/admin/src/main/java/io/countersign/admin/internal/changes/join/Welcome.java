@@ -86,10 +86,9 @@ public record Welcome(
       } else if (node.part() instanceof NodeConfig.DevicePart device) {
         device
             .guard()
-            .ifPresent(
-                guard ->
-                    guards.putIfAbsent(
-                        node.node(), node.listen().host() + ":" + guard.listen().port()));
+            .ifPresent(guard ->
+                guards.putIfAbsent(
+                    node.node(), node.listen().host() + ":" + guard.listen().port()));
       } else if (node.part() instanceof NodeConfig.ServicePart service) {
         service
             .guard()

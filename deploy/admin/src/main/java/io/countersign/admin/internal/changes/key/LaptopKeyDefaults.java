@@ -26,16 +26,15 @@ public final class LaptopKeyDefaults {
       return;
     }
     change.custody(custody -> custody.withUnlock(key, Custody.Storage.REQUEST));
-    change.policy(
-        policy ->
-            policy.with(
-                new AccessPolicy.Key(
-                    key,
-                    Map.of(),
-                    /* selfApproval= */ true,
-                    /* veto= */ false,
-                    /* chained= */ false,
-                    policy.key(key).filter(AccessPolicy.Key::ownerConsent).isPresent())));
+    change.policy(policy ->
+        policy.with(
+            new AccessPolicy.Key(
+                key,
+                Map.of(),
+                /* selfApproval= */ true,
+                /* veto= */ false,
+                /* chained= */ false,
+                policy.key(key).filter(AccessPolicy.Key::ownerConsent).isPresent())));
     for (Laptop laptop : laptops) {
       if (!laptop.isExcludedFrom(ring)) {
         change.policy(policy -> withRight(policy, laptop.requester(), key));

@@ -56,10 +56,9 @@ public record PurposeChange(String name, Purposes purposes, boolean digestOnly) 
   private static void requireFitsLimits(AccessPolicy.Limits limits, Purposes purposes) {
     if (!limits.isEmpty()) {
       LimitTerms.problem(limits, purposes.names())
-          .ifPresent(
-              problem -> {
-                throw new AdminException(Reason.REFUSED, problem);
-              });
+          .ifPresent(problem -> {
+            throw new AdminException(Reason.REFUSED, problem);
+          });
     }
   }
 

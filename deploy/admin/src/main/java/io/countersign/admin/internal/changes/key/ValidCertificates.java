@@ -2,9 +2,9 @@ package io.countersign.admin.internal.changes.key;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.changes.policy.Names;
-import io.countersign.client.ca.IssuedCertificate;
-import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.ClientException;
+import io.countersign.client.ca.CertificateAuthority;
+import io.countersign.client.ca.IssuedCertificate;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;

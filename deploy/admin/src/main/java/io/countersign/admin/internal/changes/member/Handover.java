@@ -50,9 +50,8 @@ public record Handover(boolean isLocal, WordsCheck words, Optional<WelcomeFile.C
     }
     words.confirm(
         requests.stream()
-            .map(
-                one ->
-                    new WordsCheck.Claim(one.name(), one.words(), PartyChanges.isListed(ring, one)))
+            .map(one ->
+                new WordsCheck.Claim(one.name(), one.words(), PartyChanges.isListed(ring, one)))
             .toList(),
         listener);
     return requests;
@@ -106,33 +105,30 @@ public record Handover(boolean isLocal, WordsCheck words, Optional<WelcomeFile.C
     Map<String, String> guards = new LinkedHashMap<>();
     requests.stream()
         .filter(request -> !request.api().isEmpty())
-        .forEach(
-            request ->
-                (request.role() == Role.SERVICE ? guards : apis)
-                    .put(request.name(), request.api()));
-    updater.whenSigned(
-        () -> {
-          guards.keySet().removeIf(service -> updater.ring().guard(service).isEmpty());
-          Welcome welcome =
-              Welcome.of(updater.session(), updater.folder()).withApis(apis).withGuards(guards);
-          if (file.isPresent()) {
-            file.get()
-                .write(welcome, updater.ring(), "node install", updater::progress)
-                .forEach(updater::report);
-            if (!guards.isEmpty()) {
-              updater.progress(
-                  "run that command on each heartbeat source's machine too, so that it sends to "
-                      + String.join(", ", guards.keySet()));
-            }
-          }
-          if (isLocal) {
-            updater.report(
-                "installed",
-                new Installer(into, welcome, updater.ring(), updater::progress)
-                    .installNewcomers(settings));
-          }
-          new Installer(home, welcome, updater.ring(), updater::progress).updateParties(apis);
-        });
+        .forEach(request ->
+            (request.role() == Role.SERVICE ? guards : apis).put(request.name(), request.api()));
+    updater.whenSigned(() -> {
+      guards.keySet().removeIf(service -> updater.ring().guard(service).isEmpty());
+      Welcome welcome =
+          Welcome.of(updater.session(), updater.folder()).withApis(apis).withGuards(guards);
+      if (file.isPresent()) {
+        file.get()
+            .write(welcome, updater.ring(), "node install", updater::progress)
+            .forEach(updater::report);
+        if (!guards.isEmpty()) {
+          updater.progress(
+              "run that command on each heartbeat source's machine too, so that it sends to "
+                  + String.join(", ", guards.keySet()));
+        }
+      }
+      if (isLocal) {
+        updater.report(
+            "installed",
+            new Installer(into, welcome, updater.ring(), updater::progress)
+                .installNewcomers(settings));
+      }
+      new Installer(home, welcome, updater.ring(), updater::progress).updateParties(apis);
+    });
   }
 
   /**
@@ -155,17 +151,11 @@ public record Handover(boolean isLocal, WordsCheck words, Optional<WelcomeFile.C
                     .map(StatusView.DeviceView::name),
                 status.agents().stream()
                     .filter(one -> one.state().equals("down"))
-                    .flatMap(
-                        one ->
-                            one.node().isEmpty()
-                                ? updater
-                                    .ring()
-                                    .policy()
-                                    .delegations()
-                                    .trustedBy(one.name())
-                                    .stream()
-                                    .filter(node -> RingSites.isApprovers(updater.ring(), node))
-                                : Stream.of(one.node())))
+                    .flatMap(one ->
+                        one.node().isEmpty()
+                            ? updater.ring().policy().delegations().trustedBy(one.name()).stream()
+                                .filter(node -> RingSites.isApprovers(updater.ring(), node))
+                            : Stream.of(one.node())))
             .distinct()
             .toList();
     if (!down.isEmpty()) {

@@ -108,14 +108,11 @@ public record NodeAddition(
     }
     if (has(requests, Role.SATELLITE)
         && guarded.stream()
-            .anyMatch(
-                device ->
-                    now.guard(device)
-                        .filter(
-                            guard ->
-                                guard.satellites().isEmpty()
-                                    && now.services().domainOf(device).isEmpty())
-                        .isPresent())) {
+            .anyMatch(device ->
+                now.guard(device)
+                    .filter(guard ->
+                        guard.satellites().isEmpty() && now.services().domainOf(device).isEmpty())
+                    .isPresent())) {
       warnings.add(
           "A device that gets its first satellite signs nothing, and no further record, until"
               + " that satellite answers. To start the satellite first, use --no-guards and then"
@@ -183,11 +180,10 @@ public record NodeAddition(
     Optional<Services.Domain> domain = Optional.of(service.domain(updater.ring()));
     return RingHome.nodes(updater.folder(), updater::progress).stream()
         .filter(node -> updater.ring().services().domainOf(node.node()).equals(domain))
-        .flatMap(
-            node ->
-                node.part() instanceof NodeConfig.ServicePart part
-                    ? part.database().stream()
-                    : Stream.empty());
+        .flatMap(node ->
+            node.part() instanceof NodeConfig.ServicePart part
+                ? part.database().stream()
+                : Stream.empty());
   }
 
   private static List<NodeConfig.CoordinatorPart> coordinators(RingUpdater updater) {

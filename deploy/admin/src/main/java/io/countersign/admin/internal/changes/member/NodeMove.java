@@ -48,13 +48,12 @@ public record NodeMove(String name, String to, boolean force) {
       }
     }
     WelcomeFile file = output.choose(name, List.of());
-    updater.whenSigned(
-        () -> {
-          Welcome welcome = Welcome.of(updater.session(), updater.folder());
-          file.write(welcome, updater.ring(), "node install", updater::progress)
-              .forEach(updater::report);
-          new Installer(home, welcome, updater.ring(), updater::progress).updateParties(Map.of());
-        });
+    updater.whenSigned(() -> {
+      Welcome welcome = Welcome.of(updater.session(), updater.folder());
+      file.write(welcome, updater.ring(), "node install", updater::progress)
+          .forEach(updater::report);
+      new Installer(home, welcome, updater.ring(), updater::progress).updateParties(Map.of());
+    });
     AnnouncedMove announced = new AnnouncedMove(updater.session().folder());
     List<ClientConfig.Coordinator> known = updater.session().config().coordinators();
     Endpoint next = moving.get(known.get(0).name());
@@ -92,15 +91,14 @@ public record NodeMove(String name, String to, boolean force) {
                 name,
                 to,
                 RingSites.isSite(ring, name) ? "" : ", or is a heartbeat source or satellite"));
-    moving.forEach(
-        (node, address) -> {
-          Ring.Party party = ring.party(node).orElseThrow();
-          boolean otherHost = !Endpoint.parse(party.address()).host().equals(address.host());
-          lines.addAll(warnings(ring, party, otherHost));
-          if (otherHost && moving.size() == 1 && RingSites.isSite(ring, node)) {
-            lines.add("Only the device moves. To move its whole site, leave out the port.");
-          }
-        });
+    moving.forEach((node, address) -> {
+      Ring.Party party = ring.party(node).orElseThrow();
+      boolean otherHost = !Endpoint.parse(party.address()).host().equals(address.host());
+      lines.addAll(warnings(ring, party, otherHost));
+      if (otherHost && moving.size() == 1 && RingSites.isSite(ring, node)) {
+        lines.add("Only the device moves. To move its whole site, leave out the port.");
+      }
+    });
     return lines;
   }
 
@@ -122,11 +120,10 @@ public record NodeMove(String name, String to, boolean force) {
             .toList();
     ring.guard(node.name())
         .filter(guard -> otherHost && !told.containsAll(guard.sources()))
-        .ifPresent(
-            guard ->
-                lines.add(
-                    "Heartbeat sources on other machines need the welcome file, or the device stays disarmed"
-                        + (guard.heartbeat().erases() ? " and then ERASES its shares." : ".")));
+        .ifPresent(guard ->
+            lines.add(
+                "Heartbeat sources on other machines need the welcome file, or the device stays disarmed"
+                    + (guard.heartbeat().erases() ? " and then ERASES its shares." : ".")));
     if (otherHost
         && ring.policy().delegations().served().stream()
             .anyMatch(one -> one.node().equals(node.name()))) {
@@ -136,14 +133,13 @@ public record NodeMove(String name, String to, boolean force) {
     }
     ring.keysOf(node.name()).stream()
         .filter(key -> ring.policy().custody().unlock(key.name()).equals(Custody.Storage.ARMING))
-        .forEach(
-            key ->
-                lines.add(
-                    "%s restarts, which locks its share of key %s until you %s."
-                        .formatted(
-                            node.name(),
-                            key.name(),
-                            UnlockAdvice.byRecord(ring, key.name(), node.name()))));
+        .forEach(key ->
+            lines.add(
+                "%s restarts, which locks its share of key %s until you %s."
+                    .formatted(
+                        node.name(),
+                        key.name(),
+                        UnlockAdvice.byRecord(ring, key.name(), node.name()))));
     return lines;
   }
 }

@@ -185,13 +185,12 @@ public record OidcRequester(
     }
     AccessPolicy.Requester old =
         ring.policy().requester(name).orElse(new AccessPolicy.Requester(name, "", List.of()));
-    return change.policy(
-        policy ->
-            policy.with(
-                new AccessPolicy.Requester(
-                    name,
-                    person.isEmpty() ? old.person() : person,
-                    keys.isEmpty() ? old.keys() : keys.stream().distinct().sorted().toList(),
-                    identity)));
+    return change.policy(policy ->
+        policy.with(
+            new AccessPolicy.Requester(
+                name,
+                person.isEmpty() ? old.person() : person,
+                keys.isEmpty() ? old.keys() : keys.stream().distinct().sorted().toList(),
+                identity)));
   }
 }

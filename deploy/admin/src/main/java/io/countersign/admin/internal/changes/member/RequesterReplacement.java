@@ -45,12 +45,11 @@ public record RequesterReplacement(String name) {
     List<String> all =
         ring.inForce(Role.REQUESTER).stream()
             .map(Ring.Party::name)
-            .filter(
-                one ->
-                    ring.policy()
-                        .requester(one)
-                        .map(rights -> rights.oidc() == null && !rights.keys().isEmpty())
-                        .orElse(true))
+            .filter(one ->
+                ring.policy()
+                    .requester(one)
+                    .map(rights -> rights.oidc() == null && !rights.keys().isEmpty())
+                    .orElse(true))
             .toList();
     if (all.size() != 1) {
       throw new AdminException(

@@ -22,12 +22,11 @@ final class ServerAddition {
         .map(Ring.Party::name)
         .filter(device -> server.equals(device + Ring.MESSAGE_SERVER_SUFFIX))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    Reason.REFUSED,
-                    "a message server is named DEVICE-server, and '%s' names no unrevoked device: see 'countersign status'"
-                        .formatted(Name.printable(server))));
+        .orElseThrow(() ->
+            new AdminException(
+                Reason.REFUSED,
+                "a message server is named DEVICE-server, and '%s' names no unrevoked device: see 'countersign status'"
+                    .formatted(Name.printable(server))));
   }
 
   /**
@@ -49,9 +48,8 @@ final class ServerAddition {
     }
     List<String> running =
         updater.session().api().status().devices().stream()
-            .filter(
-                one ->
-                    !List.of("down", "halted", "revoked", "record-differs").contains(one.state()))
+            .filter(one ->
+                !List.of("down", "halted", "revoked", "record-differs").contains(one.state()))
             .map(StatusView.DeviceView::name)
             .toList();
     for (String device : devices) {
@@ -77,13 +75,12 @@ final class ServerAddition {
     updater.requireVersion(
         Feature.ADDED_SERVERS.version(), "it gives an existing device a message server");
     return devices.stream()
-        .map(
-            device ->
-                "%s restarts, and is down until its message server runs. Keys with unlock = arming come back locked."
-                        .formatted(device)
-                    + (needed
-                        ? " Check the address: without this device, no record can correct it."
-                        : ""))
+        .map(device ->
+            "%s restarts, and is down until its message server runs. Keys with unlock = arming come back locked."
+                    .formatted(device)
+                + (needed
+                    ? " Check the address: without this device, no record can correct it."
+                    : ""))
         .toList();
   }
 }

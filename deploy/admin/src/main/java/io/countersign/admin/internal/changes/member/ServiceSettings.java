@@ -112,11 +112,10 @@ public record ServiceSettings(String domain, boolean test, String unwrapKey, Lis
       return;
     }
     Services.Domain joined = domain(ring);
-    change.policy(
-        policy ->
-            policy
-                .with(new AccessPolicy.Requester(service, "", keys(ring)))
-                .services(all -> all.with(joined).with(new Services.Node(service, joined.name()))));
+    change.policy(policy ->
+        policy
+            .with(new AccessPolicy.Requester(service, "", keys(ring)))
+            .services(all -> all.with(joined).with(new Services.Node(service, joined.name()))));
     if (ring.services().domain(joined.name()).isEmpty()) {
       change.policy(policy -> policy.services(all -> all.with(DomainRoots.entry(joined))));
     }

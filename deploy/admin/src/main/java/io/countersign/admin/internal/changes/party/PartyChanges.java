@@ -81,12 +81,11 @@ public final class PartyChanges {
     for (String device : devices) {
       GuardPolicy guard =
           ring.guard(device)
-              .orElseThrow(
-                  () ->
-                      refusal(
-                          "'"
-                              + Name.printable(device)
-                              + "' is not a device with a guard: see 'countersign status'"));
+              .orElseThrow(() ->
+                  refusal(
+                      "'"
+                          + Name.printable(device)
+                          + "' is not a device with a guard: see 'countersign status'"));
       for (JoinRequest request : requests) {
         if (request.role() != Role.SATELLITE || ring.services().domainOf(device).isEmpty()) {
           guard = using(guard, request.name(), request.role());
@@ -133,14 +132,13 @@ public final class PartyChanges {
     return guard.asking(
         guard
             .asked()
-            .map(
-                old ->
-                    new SatellitePolicy(
-                        old.eraseWhenOff() ? Math.max(old.need(), all.size() / 2 + 1) : old.need(),
-                        all,
-                        old.within(),
-                        old.period(),
-                        old.eraseWhenOff()))
+            .map(old ->
+                new SatellitePolicy(
+                    old.eraseWhenOff() ? Math.max(old.need(), all.size() / 2 + 1) : old.need(),
+                    all,
+                    old.within(),
+                    old.period(),
+                    old.eraseWhenOff()))
             .orElseGet(() -> new SatellitePolicy(1, all, within, within.dividedBy(10), false)));
   }
 
@@ -208,14 +206,13 @@ public final class PartyChanges {
   public static RingRecord.PartyEntry existing(Ring ring, String name) {
     RingRecord.PartyEntry entry =
         entry(ring, name)
-            .orElseThrow(
-                () ->
-                    refusal(
-                        "ring %s has no member '%s'; it has %s"
-                            .formatted(
-                                ring.name(),
-                                Name.printable(name),
-                                ring.parties().stream().map(Ring.Party::name).toList())));
+            .orElseThrow(() ->
+                refusal(
+                    "ring %s has no member '%s'; it has %s"
+                        .formatted(
+                            ring.name(),
+                            Name.printable(name),
+                            ring.parties().stream().map(Ring.Party::name).toList())));
     require(!entry.revoked(), name + " is revoked for good: add a member with another name");
     return entry;
   }

@@ -181,11 +181,10 @@ public final class ApproverChanges {
       return keysOf(ring, name);
     }
     return Names.activeKeys(ring).stream()
-        .filter(
-            key ->
-                post.machine()
-                    .map(m -> m.rules().stream().anyMatch(rule -> rule.allowsKey(key)))
-                    .orElse(true))
+        .filter(key ->
+            post.machine()
+                .map(m -> m.rules().stream().anyMatch(rule -> rule.allowsKey(key)))
+                .orElse(true))
         .toList();
   }
 
@@ -237,11 +236,10 @@ public final class ApproverChanges {
         localClass
             .map(name -> name.isEmpty() ? name : Names.localClass(ring, name).name())
             .orElse(person.agentClass());
-    change.policy(
-        policy ->
-            policy.with(
-                new AccessPolicy.Person(
-                    person.name(), title.orElse(person.title()), managed, person.enrolment())));
+    change.policy(policy ->
+        policy.with(
+            new AccessPolicy.Person(
+                person.name(), title.orElse(person.title()), managed, person.enrolment())));
   }
 
   /** Returns the active keys for which an approver may approve at any device. */
@@ -284,24 +282,22 @@ public final class ApproverChanges {
     Optional<AccessPolicy.Person> person = ring.policy().person(name);
     place(file, person.isPresent());
     if (person.isPresent()) {
-      change.policy(
-          policy ->
-              policy.with(
-                  new AccessPolicy.Person(
-                      name, person.get().title(), person.get().agentClass(), file.jws())));
+      change.policy(policy ->
+          policy.with(
+              new AccessPolicy.Person(
+                  name, person.get().title(), person.get().agentClass(), file.jws())));
     } else {
       List<MachineRule> rules =
           ring.policy()
               .machine(name)
-              .orElseThrow(
-                  () ->
-                      Names.refused(
-                          name
-                              + " is a machine without rules: give it rules with 'countersign member"
-                              + " rules', or add a person with 'countersign member add"
-                              + " --revoke "
-                              + name
-                              + "'"))
+              .orElseThrow(() ->
+                  Names.refused(
+                      name
+                          + " is a machine without rules: give it rules with 'countersign member"
+                          + " rules', or add a person with 'countersign member add"
+                          + " --revoke "
+                          + name
+                          + "'"))
               .rules();
       change.policy(policy -> policy.with(new AccessPolicy.Machine(name, rules, file.jws())));
     }

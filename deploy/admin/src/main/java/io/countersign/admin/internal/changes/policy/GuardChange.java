@@ -74,11 +74,10 @@ public record GuardChange(
       }
     }
     List<String> lines = new ArrayList<>();
-    devicesByChange.forEach(
-        (change, names) -> {
-          lines.add("This changes the guard of " + String.join(", ", names) + ":");
-          change.forEach(line -> lines.add("  " + line));
-        });
+    devicesByChange.forEach((change, names) -> {
+      lines.add("This changes the guard of " + String.join(", ", names) + ":");
+      change.forEach(line -> lines.add("  " + line));
+    });
     return lines;
   }
 
@@ -95,11 +94,9 @@ public record GuardChange(
 
   private static GuardPolicy current(Ring ring, String device) {
     return ring.guard(device)
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    Reason.REFUSED,
-                    "'" + Name.printable(device) + "' is not a device with a guard"));
+        .orElseThrow(() ->
+            new AdminException(
+                Reason.REFUSED, "'" + Name.printable(device) + "' is not a device with a guard"));
   }
 
   private GuardPolicy checked(GuardPolicy old) {

@@ -22,12 +22,11 @@ final class GuardChangeText {
     Map<String, String> before = settings(old);
     List<String> lines = new ArrayList<>();
     settings(next)
-        .forEach(
-            (name, value) -> {
-              if (!value.equals(before.get(name))) {
-                lines.add("%s: %s -> %s".formatted(name, before.get(name), value));
-              }
-            });
+        .forEach((name, value) -> {
+          if (!value.equals(before.get(name))) {
+            lines.add("%s: %s -> %s".formatted(name, before.get(name), value));
+          }
+        });
     if (lines.isEmpty()) {
       return lines;
     }

@@ -66,11 +66,9 @@ public final class PolicyChanges {
         .ifPresent(wanted::add);
     boolean same = wanted.isEmpty() || Set.copyOf(wanted).equals(Set.copyOf(old.keys()));
     return RingChange.of(ring)
-        .policy(
-            policy ->
-                policy.with(
-                    new AccessPolicy.Requester(
-                        name, linked, same ? old.keys() : wanted, old.oidc())));
+        .policy(policy ->
+            policy.with(
+                new AccessPolicy.Requester(name, linked, same ? old.keys() : wanted, old.oidc())));
   }
 
   /** Sets a key's quorum at some of its devices, or at all if none is named. */
@@ -157,18 +155,16 @@ public final class PolicyChanges {
   /** Adds a manufacturer, or replaces the one of that name. */
   public static RingChange addManufacturer(Ring ring, AccessPolicy.Manufacturer entry) {
     return RingChange.of(ring)
-        .policy(
-            policy ->
-                policy.withManufacturers(
-                    put(policy.manufacturers(), entry, AccessPolicy.Manufacturer::name)));
+        .policy(policy ->
+            policy.withManufacturers(
+                put(policy.manufacturers(), entry, AccessPolicy.Manufacturer::name)));
   }
 
   public static RingChange removeManufacturer(Ring ring, String name) {
     return RingChange.of(ring)
-        .policy(
-            policy ->
-                policy.withManufacturers(
-                    without(policy.manufacturers(), name, AccessPolicy.Manufacturer::name)));
+        .policy(policy ->
+            policy.withManufacturers(
+                without(policy.manufacturers(), name, AccessPolicy.Manufacturer::name)));
   }
 
   /** Adds a class, or replaces the one of that name. */
@@ -180,9 +176,8 @@ public final class PolicyChanges {
             typed.quorum(),
             Names.keys(ring, typed.keys()));
     return RingChange.of(ring)
-        .policy(
-            policy ->
-                policy.withClasses(put(policy.classes(), entry, AccessPolicy.LocalClass::name)));
+        .policy(policy ->
+            policy.withClasses(put(policy.classes(), entry, AccessPolicy.LocalClass::name)));
   }
 
   /** Removes a class. Its members keep their rights, and the admin key's quorums manage them. */
@@ -190,16 +185,13 @@ public final class PolicyChanges {
     RingChange change = RingChange.of(ring);
     for (AccessPolicy.Person member : ring.policy().people()) {
       if (member.agentClass().equals(name)) {
-        change.policy(
-            policy ->
-                policy.with(
-                    new AccessPolicy.Person(
-                        member.name(), member.title(), "", member.enrolment())));
+        change.policy(policy ->
+            policy.with(
+                new AccessPolicy.Person(member.name(), member.title(), "", member.enrolment())));
       }
     }
-    return change.policy(
-        policy ->
-            policy.withClasses(without(policy.classes(), name, AccessPolicy.LocalClass::name)));
+    return change.policy(policy ->
+        policy.withClasses(without(policy.classes(), name, AccessPolicy.LocalClass::name)));
   }
 
   private static <T> List<T> put(List<T> entries, T entry, Function<T, String> nameOf) {

@@ -117,14 +117,13 @@ public record PartyRenewal(
     NodeKeys.Sources files =
         new LocalParties(folder)
             .files(party)
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        Reason.LOCAL,
-                        "there is no directory of "
-                            + party
-                            + " here: make the certificate where it runs with 'countersign node"
-                            + " new-certificate' and name it with --certificate"));
+            .orElseThrow(() ->
+                new AdminException(
+                    Reason.LOCAL,
+                    "there is no directory of "
+                        + party
+                        + " here: make the certificate where it runs with 'countersign node"
+                        + " new-certificate' and name it with --certificate"));
     return RenewedTls.make(files, clock.instant(), validity);
   }
 

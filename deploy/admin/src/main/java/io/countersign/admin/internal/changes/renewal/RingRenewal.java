@@ -1,9 +1,9 @@
 package io.countersign.admin.internal.changes.renewal;
 
-import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.admin.internal.changes.ChangeResult;
 import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;

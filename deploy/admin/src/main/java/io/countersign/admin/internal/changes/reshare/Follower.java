@@ -133,14 +133,11 @@ public final class Follower {
       throws IOException, InterruptedException {
     Set<String> keys = new TreeSet<>();
     goal.orders(view)
-        .filter(
-            order ->
-                order.blocked()
-                    && order.waitingFor().stream().anyMatch(wait -> wait.reason().equals("locked")))
-        .forEach(
-            order ->
-                keys.add(
-                    order.phase().equals(CustodyView.COMMITTING) ? RingRecord.SWA : order.key()));
+        .filter(order ->
+            order.blocked()
+                && order.waitingFor().stream().anyMatch(wait -> wait.reason().equals("locked")))
+        .forEach(order ->
+            keys.add(order.phase().equals(CustodyView.COMMITTING) ? RingRecord.SWA : order.key()));
     Ring ring = updater.ring();
     if (goal.orders(view).findAny().isEmpty()
         && !Collections.disjoint(AutomaticDrafts.removable(ring), goal.leaving())
@@ -152,12 +149,11 @@ public final class Follower {
     for (String key : keys) {
       if (lockedPolls.merge(key, 1, Integer::sum) == POLLS_UNTIL_UNLOCK || late) {
         UnlockRequests.file(updater.session(), key, updater.note())
-            .ifPresent(
-                request ->
-                    say(
-                        "unlock " + key,
-                        "the approvers of key %s must unlock it: request %s"
-                            .formatted(key, request.id())));
+            .ifPresent(request ->
+                say(
+                    "unlock " + key,
+                    "the approvers of key %s must unlock it: request %s"
+                        .formatted(key, request.id())));
       }
     }
   }

@@ -76,11 +76,10 @@ public record RunningBuilds(Map<String, String> nodes) {
             .filter(RunningBuilds::isWhole)
             .toList();
     Map<String, String> all = new LinkedHashMap<>(nodes);
-    all.replaceAll(
-        (node, start) ->
-            start.isEmpty()
-                ? start
-                : known.stream().filter(hash -> hash.startsWith(start)).findFirst().orElse(start));
+    all.replaceAll((node, start) ->
+        start.isEmpty()
+            ? start
+            : known.stream().filter(hash -> hash.startsWith(start)).findFirst().orElse(start));
     return new RunningBuilds(all);
   }
 
@@ -115,14 +114,13 @@ public record RunningBuilds(Map<String, String> nodes) {
     List<String> lines = new ArrayList<>();
     Stream.concat(software.builds().stream().map(Software.Build::hash), nodes.values().stream())
         .distinct()
-        .forEach(
-            hash -> {
-              List<String> running = where(hash::equals);
-              lines.add(
-                  label(hash, software)
-                      + ": "
-                      + (running.isEmpty() ? "no node" : String.join(", ", running)));
-            });
+        .forEach(hash -> {
+          List<String> running = where(hash::equals);
+          lines.add(
+              label(hash, software)
+                  + ": "
+                  + (running.isEmpty() ? "no node" : String.join(", ", running)));
+        });
     return lines;
   }
 
@@ -133,10 +131,8 @@ public record RunningBuilds(Map<String, String> nodes) {
     String note =
         software
             .build(hash)
-            .map(
-                build ->
-                    (software.former().contains(build) ? " former " : " current ")
-                        + build.version())
+            .map(build ->
+                (software.former().contains(build) ? " former " : " current ") + build.version())
             .orElse(software.excludes(hash) ? " NOT IN THE RECORD, so it does not arm" : "");
     return hash.substring(0, SHORT) + note.stripTrailing();
   }

@@ -77,14 +77,12 @@ public final class SoftwareApproval {
     SoftwareChange.requireSigners(updater.ring(), next, running);
     List<String> atRisk =
         running.where(next::excludes).stream()
-            .filter(
-                node ->
-                    updater
-                        .ring()
-                        .party(node)
-                        .filter(
-                            party -> party.role() == Role.DEVICE || party.role() == Role.SERVICE)
-                        .isPresent())
+            .filter(node ->
+                updater
+                    .ring()
+                    .party(node)
+                    .filter(party -> party.role() == Role.DEVICE || party.role() == Role.SERVICE)
+                    .isPresent())
             .toList();
     List<String> warnings =
         atRisk.isEmpty()

@@ -37,11 +37,10 @@ public final class SoftwareChange {
               || running.nodes().containsValue("");
       inUse =
           now.builds().stream()
-              .filter(
-                  build ->
-                      keepAll
-                          || !now.former().contains(build)
-                          || running.nodes().containsValue(build.hash()))
+              .filter(build ->
+                  keepAll
+                      || !now.former().contains(build)
+                      || running.nodes().containsValue(build.hash()))
               .map(Software.Build::hash);
     }
     List<Software.Build> former =
@@ -70,10 +69,9 @@ public final class SoftwareChange {
   public static Software finish(Software now, RunningBuilds running, boolean force) {
     Software.Build current =
         now.current()
-            .orElseThrow(
-                () ->
-                    refused(
-                        "the record names no build: run 'countersign ring software TARBALL' first"));
+            .orElseThrow(() ->
+                refused(
+                    "the record names no build: run 'countersign ring software TARBALL' first"));
     List<String> behind =
         running.where(hash -> now.former().stream().anyMatch(build -> build.hash().equals(hash)));
     if (!behind.isEmpty() && !force) {

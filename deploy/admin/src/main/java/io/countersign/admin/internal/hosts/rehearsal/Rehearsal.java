@@ -203,9 +203,8 @@ public final class Rehearsal {
   private boolean isPerson(String name) {
     return ring.policy().kind(name) == AgentKind.PERSON
         || status.agents().stream()
-            .anyMatch(
-                one ->
-                    one.name().equals(name) && one.policy().equals(AgentProtocol.AgentState.ASK));
+            .anyMatch(one ->
+                one.name().equals(name) && one.policy().equals(AgentProtocol.AgentState.ASK));
   }
 
   private List<Task> shares(String device) {

@@ -27,14 +27,13 @@ final class AddressFindings {
   static List<Finding> of(Session session) {
     CoordinatorAddresses addresses = session.addresses();
     return addresses.difference().stream()
-        .map(
-            difference ->
-                new Finding(
-                    FindingCause.COORDINATOR_UNLISTED,
-                    session.isByCard() ? "connection file" : "client.conf",
-                    addresses.missesOne() ? Finding.State.NEEDS_STEP : Finding.State.ADVICE,
-                    difference + ", so a client with this file may not find the one that serves",
-                    session.isByCard() ? NEW_CONNECTION_FILE : WELCOME))
+        .map(difference ->
+            new Finding(
+                FindingCause.COORDINATOR_UNLISTED,
+                session.isByCard() ? "connection file" : "client.conf",
+                addresses.missesOne() ? Finding.State.NEEDS_STEP : Finding.State.ADVICE,
+                difference + ", so a client with this file may not find the one that serves",
+                session.isByCard() ? NEW_CONNECTION_FILE : WELCOME))
         .toList();
   }
 }

@@ -56,13 +56,11 @@ public record CopyTrust(String copy, String party, String trusts) {
   /** Returns a line for each trusted party. */
   public static List<String> lines(List<CopyTrust> all) {
     Map<String, Set<String>> parties = new TreeMap<>();
-    all.forEach(
-        backup ->
-            parties.computeIfAbsent(backup.trusts, name -> new TreeSet<>()).add(backup.party));
+    all.forEach(backup ->
+        parties.computeIfAbsent(backup.trusts, name -> new TreeSet<>()).add(backup.party));
     return parties.entrySet().stream()
-        .map(
-            entry ->
-                "on the word of %s: %s".formatted(entry.getKey(), Wording.list(entry.getValue())))
+        .map(entry ->
+            "on the word of %s: %s".formatted(entry.getKey(), Wording.list(entry.getValue())))
         .toList();
   }
 }

@@ -37,18 +37,16 @@ final class MixedFormats {
     Map<String, Set<String>> groups = new TreeMap<>(used.keys());
     groups
         .keySet()
-        .removeIf(
-            name ->
-                ring.key(name).filter(key -> !key.deleted()).isEmpty()
-                    || FileLimits.areIn(ring.policy().limits(name)));
+        .removeIf(name ->
+            ring.key(name).filter(key -> !key.deleted()).isEmpty()
+                || FileLimits.areIn(ring.policy().limits(name)));
     groups.values().removeIf(labels -> labels.size() < 2);
     if (groups.isEmpty()) {
       return List.of();
     }
     List<String> clauses = new ArrayList<>();
-    groups.forEach(
-        (key, labels) ->
-            clauses.add("key " + key + " has signed as " + String.join(" and ", labels)));
+    groups.forEach((key, labels) ->
+        clauses.add("key " + key + " has signed as " + String.join(" and ", labels)));
     return List.of(
         Finding.of(
             FindingCause.FORMATS_MIXED,

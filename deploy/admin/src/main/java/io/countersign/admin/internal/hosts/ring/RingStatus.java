@@ -1,6 +1,5 @@
 package io.countersign.admin.internal.hosts.ring;
 
-import io.countersign.admin.internal.hosts.survey.LateLocks;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.admin.Listener;
@@ -8,6 +7,7 @@ import io.countersign.admin.internal.backup.ReceiptExchange;
 import io.countersign.admin.internal.backup.StandbyReport;
 import io.countersign.admin.internal.changes.UnfinishedChange;
 import io.countersign.admin.internal.changes.software.RunningBuilds;
+import io.countersign.admin.internal.hosts.survey.LateLocks;
 import io.countersign.admin.internal.hosts.survey.RingFacts;
 import io.countersign.admin.internal.hosts.survey.SeenTokens;
 import io.countersign.admin.internal.session.RecordSync;

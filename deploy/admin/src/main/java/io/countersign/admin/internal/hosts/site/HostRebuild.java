@@ -182,11 +182,10 @@ public final class HostRebuild {
     List<JoinRequest> nodes = request.orElseThrow().nodes();
     List<String> replaced =
         ring.parties().stream()
-            .filter(
-                old ->
-                    old.revoked()
-                        && nodes.stream()
-                            .anyMatch(node -> node.party().address().equals(old.address())))
+            .filter(old ->
+                old.revoked()
+                    && nodes.stream()
+                        .anyMatch(node -> node.party().address().equals(old.address())))
             .map(Ring.Party::name)
             .toList();
     for (String old : replaced) {

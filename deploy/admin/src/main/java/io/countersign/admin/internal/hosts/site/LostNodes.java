@@ -59,9 +59,8 @@ record LostNodes(Ring ring, List<Ring.Party> nodes) {
     return new LostNodes(
         ring,
         ring.parties().stream()
-            .filter(
-                one ->
-                    Rebuilding.isPossible(ring, one) && RingHosts.areNeighbours(ring, named, one))
+            .filter(one ->
+                Rebuilding.isPossible(ring, one) && RingHosts.areNeighbours(ring, named, one))
             .filter(one -> one.name().equals(name) || !here.contains(one))
             .toList());
   }

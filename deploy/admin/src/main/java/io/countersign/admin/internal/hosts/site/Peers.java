@@ -92,12 +92,11 @@ final class Peers {
   /** Returns a probe. A datagram has only this host's report, so that it fits into one packet. */
   synchronized Probe probe(Port port) {
     List<Relayed> reports = new ArrayList<>(List.of(new Relayed(report(), 0)));
-    known.forEach(
-        (host, one) -> {
-          if (host != self && !port.udp()) {
-            reports.add(new Relayed(one.report(), ticks.getAsLong() - one.at()));
-          }
-        });
+    known.forEach((host, one) -> {
+      if (host != self && !port.udp()) {
+        reports.add(new Relayed(one.report(), ticks.getAsLong() - one.at()));
+      }
+    });
     return new Probe(plan, port.node(), software, clock.millis(), reports);
   }
 

@@ -131,12 +131,11 @@ final class Preflight implements Closeable {
       if (ticks() > deadline) {
         throw failure(List.copyOf(awaited.values()));
       }
-      awaited.forEach(
-          (name, line) -> {
-            if (!line.equals(said.put(name, line))) {
-              listener.progress(line);
-            }
-          });
+      awaited.forEach((name, line) -> {
+        if (!line.equals(said.put(name, line))) {
+          listener.progress(line);
+        }
+      });
       Thread.sleep(PAUSE.toMillis());
     }
   }
@@ -154,16 +153,15 @@ final class Preflight implements Closeable {
     Future<Peers> unused =
         ports
             .threads()
-            .submit(
-                () -> {
-                  while (!Thread.currentThread().isInterrupted()) {
-                    if (!peers.areAllInCeremony()) {
-                      round();
-                    }
-                    Thread.sleep(PAUSE.toMillis());
-                  }
-                  return peers;
-                });
+            .submit(() -> {
+              while (!Thread.currentThread().isInterrupted()) {
+                if (!peers.areAllInCeremony()) {
+                  round();
+                }
+                Thread.sleep(PAUSE.toMillis());
+              }
+              return peers;
+            });
   }
 
   @Override

@@ -84,17 +84,15 @@ record RebuildCheck(
         ring.inForce(Role.DEVICE).stream()
             .map(Ring.Party::name)
             .filter(name -> !name.equals(device))
-            .filter(
-                name ->
-                    answers.test(ring.messageServerOf(name).orElse(ring.party(name).orElseThrow())))
+            .filter(name ->
+                answers.test(ring.messageServerOf(name).orElse(ring.party(name).orElseThrow())))
             .toList();
     List<String> keysAtRisk =
         ring.keysOf(device).stream()
             .filter(key -> !key.deleted())
-            .filter(
-                key ->
-                    Order.devices(ring, key).stream().filter(reachable::contains).count()
-                        < key.record().threshold())
+            .filter(key ->
+                Order.devices(ring, key).stream().filter(reachable::contains).count()
+                    < key.record().threshold())
             .map(Ring.KeySet::name)
             .toList();
     boolean hasBackup =

@@ -116,12 +116,11 @@ public record UnitReport(String text) {
         Stream.of(
                 "(ERROR|Error|Exception|countersign:) .*|.*(\"ERROR\"|Failed to set up).*",
                 "(?!Start|Stop|Failed to start|\\S+\\.service: )\\S.*")
-            .flatMap(
-                pattern ->
-                    journal.stream()
-                        .filter(one -> one.matches(pattern))
-                        .reduce((first, last) -> last)
-                        .stream())
+            .flatMap(pattern ->
+                journal.stream()
+                    .filter(one -> one.matches(pattern))
+                    .reduce((first, last) -> last)
+                    .stream())
             .findFirst()
             .orElse("");
     // A list of problems is indented below its heading.

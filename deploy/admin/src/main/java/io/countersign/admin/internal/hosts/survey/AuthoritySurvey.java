@@ -174,11 +174,9 @@ public final class AuthoritySurvey {
   private Observed<Stored> stored(String key, boolean withCrl) throws InterruptedException {
     Optional<Chain> chain =
         get(key, "chain")
-            .map(
-                json ->
-                    Chain.of(
-                        Json.readIgnoringUnknown("api", json, KeyChain.Body.class).toChain(),
-                        ring));
+            .map(json ->
+                Chain.of(
+                    Json.readIgnoringUnknown("api", json, KeyChain.Body.class).toChain(), ring));
     return Observed.of(new Stored(chain, withCrl ? crl(key) : Optional.empty()));
   }
 

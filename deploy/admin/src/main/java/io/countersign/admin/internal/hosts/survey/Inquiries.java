@@ -31,14 +31,13 @@ final class Inquiries implements AutoCloseable {
   }
 
   <T> Future<Observed<T>> start(Question<T> question) {
-    return threads.submit(
-        () -> {
-          try {
-            return question.ask();
-          } catch (IOException | ClientException | EvidenceException | IllegalArgumentException e) {
-            return Observed.unknown(String.valueOf(e.getMessage()));
-          }
-        });
+    return threads.submit(() -> {
+      try {
+        return question.ask();
+      } catch (IOException | ClientException | EvidenceException | IllegalArgumentException e) {
+        return Observed.unknown(String.valueOf(e.getMessage()));
+      }
+    });
   }
 
   <T> Observed<T> answer(Future<Observed<T>> started) throws InterruptedException {

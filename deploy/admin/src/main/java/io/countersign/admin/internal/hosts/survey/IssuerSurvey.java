@@ -26,13 +26,12 @@ public final class IssuerSurvey {
     try (Inquiries inquiries = new Inquiries(timeout)) {
       Map<String, Future<Observed<Map<String, String>>>> byUrl = new HashMap<>();
       Map<String, Future<Observed<Map<String, String>>>> byRequester = new TreeMap<>();
-      identities.forEach(
-          (name, identity) ->
-              byRequester.put(
-                  name,
-                  byUrl.computeIfAbsent(
-                      identity.issuer(),
-                      url -> inquiries.start(() -> Observed.of(OidcIssuer.keys(url, timeout))))));
+      identities.forEach((name, identity) ->
+          byRequester.put(
+              name,
+              byUrl.computeIfAbsent(
+                  identity.issuer(),
+                  url -> inquiries.start(() -> Observed.of(OidcIssuer.keys(url, timeout))))));
       List<Issuer> all = new ArrayList<>();
       for (Map.Entry<String, Future<Observed<Map<String, String>>>> one : byRequester.entrySet()) {
         OidcIdentity pinned = Objects.requireNonNull(identities.get(one.getKey()));

@@ -85,10 +85,8 @@ record BuildStore(Path path) {
     PipedProcess.run(command, InputStream.nullInputStream(), said::add, listener::progress);
     List<String> objections =
         nodes.stream()
-            .flatMap(
-                node ->
-                    said.stream()
-                        .filter(line -> line.startsWith(node + StartCheck.WOULD_NOT_START)))
+            .flatMap(node ->
+                said.stream().filter(line -> line.startsWith(node + StartCheck.WOULD_NOT_START)))
             .toList();
     if (!objections.isEmpty()) {
       throw new AdminException(

@@ -261,12 +261,10 @@ public final class MachineUpdate {
           .filter(key -> !key.deleted())
           .map(Ring.KeySet::name)
           .filter(key -> ring.policy().custody().unlock(key).equals(Custody.Storage.ARMING))
-          .forEach(
-              key ->
-                  lines.add(
-                      "%s comes back with key %s LOCKED, and counts as down until you %s"
-                          .formatted(
-                              node.name(), key, UnlockAdvice.byRecord(ring, key, node.name()))));
+          .forEach(key ->
+              lines.add(
+                  "%s comes back with key %s LOCKED, and counts as down until you %s"
+                      .formatted(node.name(), key, UnlockAdvice.byRecord(ring, key, node.name()))));
     }
     return lines;
   }

@@ -48,10 +48,9 @@ public record RingView(Ring ring, StatusView status, Set<String> coordinators) {
     return Margin.signingUnpaused(status, ring).stream()
         .filter(key -> !left.contains(key))
         .findFirst()
-        .map(
-            key ->
-                "key %s could not sign without it: another device is paused at its site"
-                    .formatted(key));
+        .map(key ->
+            "key %s could not sign without it: another device is paused at its site"
+                .formatted(key));
   }
 
   /** Returns the keys that cannot bear the loss of a node even while all others are up. */
@@ -96,11 +95,10 @@ public record RingView(Ring ring, StatusView status, Set<String> coordinators) {
       default ->
           devices(node)
               .filter(device -> !answers(device) || (armed && lacksShare(device)))
-              .map(
-                  device ->
-                      answers(device)
-                          ? "device " + device.name() + " is not armed"
-                          : "device " + device.name() + " is " + device.state())
+              .map(device ->
+                  answers(device)
+                      ? "device " + device.name() + " is not armed"
+                      : "device " + device.name() + " is " + device.state())
               .findFirst();
     };
   }

@@ -42,10 +42,8 @@ record Epoch(Ring.KeySet key, long from, long to) {
     all.addAll(current.values());
     return all.stream()
         .filter(one -> scope.keys().contains(one.key.name()))
-        .map(
-            one ->
-                new Epoch(
-                    one.key, Math.max(one.from, scope.since()), Math.min(one.to, scope.until())))
+        .map(one ->
+            new Epoch(one.key, Math.max(one.from, scope.since()), Math.min(one.to, scope.until())))
         .filter(one -> one.from <= one.to)
         .toList();
   }

@@ -125,12 +125,11 @@ final class Merge implements Closeable {
       Voted vote = lines.take(Voted.class);
       voted.put(vote.device(), vote);
     }
-    used.forEach(
-        (device, at) -> {
-          if (scope.includes(at) && !voted.containsKey(device) && !outOfScope.contains(device)) {
-            reading.lacksVote(device, at);
-          }
-        });
+    used.forEach((device, at) -> {
+      if (scope.includes(at) && !voted.containsKey(device) && !outOfScope.contains(device)) {
+        reading.lacksVote(device, at);
+      }
+    });
     voted.keySet().retainAll(used.keySet());
     if (voted.isEmpty()) {
       return unlogged(listed);

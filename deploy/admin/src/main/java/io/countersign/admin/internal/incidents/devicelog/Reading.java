@@ -51,12 +51,11 @@ final class Reading {
             epochs.stream().flatMap(epoch -> epoch.shortfall(logs).stream()),
             logs.values().stream()
                 .filter(log -> log.record() > from.ring().sequence())
-                .map(
-                    log ->
-                        log.device.name()
-                            + (from.isOffline()
-                                ? " has a later record than this machine, so other devices may hold the key: run this at its site, with its node directory as the first --log"
-                                : " has a later record than the coordinator showed, so other devices may hold the key: ask again")))
+                .map(log ->
+                    log.device.name()
+                        + (from.isOffline()
+                            ? " has a later record than this machine, so other devices may hold the key: run this at its site, with its node directory as the first --log"
+                            : " has a later record than the coordinator showed, so other devices may hold the key: ask again")))
         .distinct()
         .toList();
   }

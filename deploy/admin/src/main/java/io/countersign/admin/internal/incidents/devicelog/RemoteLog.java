@@ -154,25 +154,22 @@ final class RemoteLog {
       return Optional.of("not read in full: " + SafeText.line(problem, 200));
     }
     return gaps.stream()
-        .filter(
-            gap ->
-                gap.from() - SignedRequest.CLOCK_SKEW_SECONDS <= to
-                    && gap.to() + SignedRequest.CLOCK_SKEW_SECONDS >= since)
+        .filter(gap ->
+            gap.from() - SignedRequest.CLOCK_SKEW_SECONDS <= to
+                && gap.to() + SignedRequest.CLOCK_SKEW_SECONDS >= since)
         .findFirst()
-        .map(
-            gap ->
-                "a gap from %s to %s: %s"
-                    .formatted(
-                        gap.from() == 0 ? "its start" : Instant.ofEpochSecond(gap.from()),
-                        gap.to() == SigningRequest.LAST_SECOND
-                            ? "now"
-                            : Instant.ofEpochSecond(gap.to()),
-                        gap.cause()))
-        .or(
-            () ->
-                witnesses.isEmpty()
-                    ? Optional.of("no other device that was read has witnessed it")
-                    : Optional.empty());
+        .map(gap ->
+            "a gap from %s to %s: %s"
+                .formatted(
+                    gap.from() == 0 ? "its start" : Instant.ofEpochSecond(gap.from()),
+                    gap.to() == SigningRequest.LAST_SECOND
+                        ? "now"
+                        : Instant.ofEpochSecond(gap.to()),
+                    gap.cause()))
+        .or(() ->
+            witnesses.isEmpty()
+                ? Optional.of("no other device that was read has witnessed it")
+                : Optional.empty());
   }
 
   String text(Scope scope) {

@@ -35,9 +35,8 @@ record Attribution(PublicKey key, Octets value, Optional<Octets> digest) {
     }
     return found
         .message()
-        .filter(
-            message ->
-                MessageVerifier.verify(key, SignatureAlgorithm.ED25519, message, found.value()))
+        .filter(message ->
+            MessageVerifier.verify(key, SignatureAlgorithm.ED25519, message, found.value()))
         .map(message -> MessageVerifier.digest(SignatureAlgorithm.ED25519, message))
         .map(digest -> new Attribution(key, found.value(), Optional.of(digest)));
   }
@@ -108,13 +107,12 @@ record Attribution(PublicKey key, Octets value, Optional<Octets> digest) {
     return key instanceof RSAPublicKey rsa
         && KeyType.RSA.algorithms().stream()
             .filter(algorithm -> Hex.spells(other, algorithm.digestLength()))
-            .anyMatch(
-                algorithm ->
-                    SignatureVerifier.verify(
-                        rsa.getModulus(),
-                        rsa.getPublicExponent(),
-                        algorithm,
-                        Octets.ofHex(other),
-                        value));
+            .anyMatch(algorithm ->
+                SignatureVerifier.verify(
+                    rsa.getModulus(),
+                    rsa.getPublicExponent(),
+                    algorithm,
+                    Octets.ofHex(other),
+                    value));
   }
 }

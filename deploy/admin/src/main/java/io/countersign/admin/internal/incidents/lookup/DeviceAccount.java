@@ -39,11 +39,10 @@ public record DeviceAccount(
       // Devices may describe one request differently, and none may hide another's description.
       found
           .requests()
-          .forEach(
-              one ->
-                  requests
-                      .computeIfAbsent(one.request().id(), id -> new ArrayList<>())
-                      .addAll(one.lines()));
+          .forEach(one ->
+              requests
+                  .computeIfAbsent(one.request().id(), id -> new ArrayList<>())
+                  .addAll(one.lines()));
       List<String> gaps = new ArrayList<>(found.reasons());
       if (!logs.requester().isEmpty()) {
         gaps.add(

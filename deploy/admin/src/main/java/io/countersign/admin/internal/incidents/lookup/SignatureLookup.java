@@ -220,14 +220,13 @@ public record SignatureLookup(SignedRequests requests, DeviceAccount.Source devi
           "this is about the signature alone: add --document FILE to check a file against it");
     }
     return file.objection(one, key.verificationKey())
-        .map(
-            why -> {
-              Verdict content =
-                  DetachedSignatures.isUnsupported(why) ? Verdict.UNKNOWN : Verdict.CHANGED;
-              return origin.with(
-                  Collections.max(List.of(origin.verdict(), content)),
-                  String.valueOf(why.getMessage()));
-            })
+        .map(why -> {
+          Verdict content =
+              DetachedSignatures.isUnsupported(why) ? Verdict.UNKNOWN : Verdict.CHANGED;
+          return origin.with(
+              Collections.max(List.of(origin.verdict(), content)),
+              String.valueOf(why.getMessage()));
+        })
         .orElse(origin);
   }
 }

@@ -83,12 +83,11 @@ public record SignedRequests(
     List<HistoryEntry> found =
         find("", prefix, one -> one.id().startsWith(prefix), HistoryPage.MOST);
     return RequestIds.unique(prefix, found.stream().map(HistoryEntry::id).toList())
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    Reason.REMOTE,
-                    "no signed request for your keys has an id that starts with %s: see 'countersign request list'"
-                        .formatted(prefix)));
+        .orElseThrow(() ->
+            new AdminException(
+                Reason.REMOTE,
+                "no signed request for your keys has an id that starts with %s: see 'countersign request list'"
+                    .formatted(prefix)));
   }
 
   /**

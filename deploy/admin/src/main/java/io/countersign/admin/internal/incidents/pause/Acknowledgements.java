@@ -114,10 +114,9 @@ final class Acknowledgements {
       return allKeys().filter(key -> !trust(key).hasEnough()).map(Ring.KeySet::name).toList();
     }
     return allKeys()
-        .filter(
-            key ->
-                key.record().devices().stream().filter(one -> devices.contains(one.name())).count()
-                    < key.record().threshold())
+        .filter(key ->
+            key.record().devices().stream().filter(one -> devices.contains(one.name())).count()
+                < key.record().threshold())
         .map(Ring.KeySet::name)
         .toList();
   }
@@ -132,11 +131,10 @@ final class Acknowledgements {
 
   private boolean hasAnswered(String device) {
     return pauses.stream()
-        .allMatch(
-            one ->
-                receipts.contains(
-                    new PauseReceipt(
-                        PauseReceipt.VERSION, one.pause().ring(), device, one.id(), ended)));
+        .allMatch(one ->
+            receipts.contains(
+                new PauseReceipt(
+                    PauseReceipt.VERSION, one.pause().ring(), device, one.id(), ended)));
   }
 
   private Stream<Ring.KeySet> allKeys() {

@@ -57,10 +57,9 @@ public record Resuming(
     }
     List<SignedPause> ending =
         ofTarget(all).stream()
-            .filter(
-                one ->
-                    one.state().equals(PauseView.RESUMING)
-                        || own.stream().anyMatch(ended -> ended.pause().equals(one.pause())))
+            .filter(one ->
+                one.state().equals(PauseView.RESUMING)
+                    || own.stream().anyMatch(ended -> ended.pause().equals(one.pause())))
             .map(one -> SignedPause.read(one.pause()))
             .toList();
     return ending.isEmpty() ? notPaused(person.ring(), all) : awaitDevices(person, ending);
@@ -93,9 +92,8 @@ public record Resuming(
     List<SignedPause> pauses =
         views.stream()
             .map(view -> SignedPause.read(view.pause()))
-            .filter(
-                one ->
-                    Resumers.of(person.ring(), one.pause(), now).people().contains(person.name()))
+            .filter(one ->
+                Resumers.of(person.ring(), one.pause(), now).people().contains(person.name()))
             .toList();
     if (pauses.isEmpty()) {
       throw new AdminException(

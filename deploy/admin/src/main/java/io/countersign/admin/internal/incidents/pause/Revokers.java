@@ -34,21 +34,18 @@ final class Revokers {
             .toList()) {
       roster
           .requesters(key.name())
-          .forEach(
-              requester ->
-                  keys.computeIfAbsent(requester.name(), name -> new ArrayList<>())
-                      .add(key.name()));
+          .forEach(requester ->
+              keys.computeIfAbsent(requester.name(), name -> new ArrayList<>()).add(key.name()));
     }
     List<String> lines = new ArrayList<>();
     if (!keys.isEmpty()) {
       lines.add(
           "Revocations go on, and are final. With a grant or machines' approval, these requesters need no person to revoke certificates or OpenPGP keys. An administrator stops each with:");
     }
-    keys.forEach(
-        (name, own) ->
-            lines.add(
-                "  for key %s: countersign pause --requester %s"
-                    .formatted(String.join(", ", own), name)));
+    keys.forEach((name, own) ->
+        lines.add(
+            "  for key %s: countersign pause --requester %s"
+                .formatted(String.join(", ", own), name)));
     return lines;
   }
 
@@ -61,10 +58,8 @@ final class Revokers {
     List<String> keys =
         ring.keysOf(device).stream()
             .filter(key -> !key.deleted() && !key.name().equals(RingRecord.SWA))
-            .filter(
-                key ->
-                    canRevokeUnattended(ring, roster, key)
-                        && !roster.requesters(key.name()).isEmpty())
+            .filter(key ->
+                canRevokeUnattended(ring, roster, key) && !roster.requesters(key.name()).isEmpty())
             .map(Ring.KeySet::name)
             .toList();
     return keys.isEmpty()

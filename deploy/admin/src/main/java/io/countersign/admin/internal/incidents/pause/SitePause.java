@@ -77,13 +77,12 @@ public record SitePause(String device, PauseFile file, Path log, Ticker ticker) 
     return nodes.stream()
         .filter(node -> node.part() instanceof NodeConfig.DevicePart)
         .map(SitePause::of)
-        .flatMap(
-            one ->
-                one
-                    .file
-                    .read()
-                    .map(text -> PauseFindings.ofDevice(one.device, text, packaged))
-                    .stream())
+        .flatMap(one ->
+            one
+                .file
+                .read()
+                .map(text -> PauseFindings.ofDevice(one.device, text, packaged))
+                .stream())
         .toList();
   }
 

@@ -48,13 +48,12 @@ public record OrderResult(String satellite, String device, Optional<SatelliteRec
     all.put("satellite", satellite);
     all.put("device", device);
     all.put("result", receipt.map(SatelliteReceipt::result).orElse("no-answer"));
-    receipt.ifPresent(
-        got -> {
-          all.put("state", got.on() ? "on" : "off");
-          all.put("number", got.number());
-          all.put("votes", got.votes());
-          all.put("needed", got.needed());
-        });
+    receipt.ifPresent(got -> {
+      all.put("state", got.on() ? "on" : "off");
+      all.put("number", got.number());
+      all.put("votes", got.votes());
+      all.put("needed", got.needed());
+    });
     return all;
   }
 }

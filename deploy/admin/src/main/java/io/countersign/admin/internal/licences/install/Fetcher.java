@@ -56,16 +56,15 @@ public record Fetcher(FetchSource source, String product, StageListener listener
   /** Writes the checked package alone. */
   public void toPackage(Path file) throws IOException {
     Path part = file.resolveSibling(file.getFileName() + ".part");
-    withGrant(
-        grant -> {
-          download(grant, part);
-          try (Bundle bundle = Bundle.open(part);
-              OutputStream out = Files.newOutputStream(file)) {
-            bundle.copyPackage(grant.licence(), out);
-          }
-          Files.delete(part);
-          return fetched(grant, file, true);
-        });
+    withGrant(grant -> {
+      download(grant, part);
+      try (Bundle bundle = Bundle.open(part);
+          OutputStream out = Files.newOutputStream(file)) {
+        bundle.copyPackage(grant.licence(), out);
+      }
+      Files.delete(part);
+      return fetched(grant, file, true);
+    });
   }
 
   /** Installs the package by the rules of {@link Installation}. */

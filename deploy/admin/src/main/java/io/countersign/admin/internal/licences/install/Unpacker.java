@@ -106,11 +106,10 @@ public final class Unpacker {
 
   private static InputStream decompressed(PackageFormat format, InputStream raw) {
     return new BufferedInputStream(
-        new ArchiveInput(
-            () ->
-                format == PackageFormat.GZIP
-                    ? new GZIPInputStream(raw, BUFFER)
-                    : new BZip2CompressorInputStream(raw, /* decompressConcatenated= */ true)),
+        new ArchiveInput(() ->
+            format == PackageFormat.GZIP
+                ? new GZIPInputStream(raw, BUFFER)
+                : new BZip2CompressorInputStream(raw, /* decompressConcatenated= */ true)),
         BUFFER);
   }
 

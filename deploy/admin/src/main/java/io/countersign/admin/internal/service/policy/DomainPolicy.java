@@ -37,15 +37,14 @@ public record DomainPolicy(String domain, long serial, String sha256, String tex
     Services.Domain domain = domain(updater.ring(), domainName);
     Octets text =
         inForce(updater, domain)
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        Reason.LOCAL,
-                        (domain.policyHash().isEmpty()
-                                    ? "domain %s has no policy yet"
-                                    : "the coordinator lacks the text of the policy of domain %s")
-                                .formatted(domain.name())
-                            + ": upload it with 'countersign service policy FILE'"));
+            .orElseThrow(() ->
+                new AdminException(
+                    Reason.LOCAL,
+                    (domain.policyHash().isEmpty()
+                                ? "domain %s has no policy yet"
+                                : "the coordinator lacks the text of the policy of domain %s")
+                            .formatted(domain.name())
+                        + ": upload it with 'countersign service policy FILE'"));
     return new DomainPolicy(
         domain.name(), domain.policySerial(), domain.policyHash(), decoded(text));
   }
@@ -128,11 +127,10 @@ public record DomainPolicy(String domain, long serial, String sha256, String tex
           ring.policy().requester(service.name()).map(rights -> rights.keys()).orElse(List.of());
       keys.stream()
           .filter(key -> !allowed.contains(key))
-          .forEach(
-              key ->
-                  warnings.add(
-                      "node %s may not sign with ring key %s: see 'countersign member rights'"
-                          .formatted(service.name(), key)));
+          .forEach(key ->
+              warnings.add(
+                  "node %s may not sign with ring key %s: see 'countersign member rights'"
+                      .formatted(service.name(), key)));
     }
     return warnings;
   }
@@ -148,14 +146,12 @@ public record DomainPolicy(String domain, long serial, String sha256, String tex
     String names = String.join(", ", all.stream().map(Services.Domain::name).toList());
     return ring.services()
         .domain(wanted)
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    Reason.LOCAL,
-                    name.map(given -> "the ring has no domain " + given)
-                            .orElse("--domain is missing")
-                        + ": name one of "
-                        + names));
+        .orElseThrow(() ->
+            new AdminException(
+                Reason.LOCAL,
+                name.map(given -> "the ring has no domain " + given).orElse("--domain is missing")
+                    + ": name one of "
+                    + names));
   }
 
   private static Optional<Octets> inForce(RingUpdater updater, Services.Domain domain)

@@ -58,14 +58,13 @@ public record LocalSeats(Plan plan, List<Plan.Seat> seats, FirstToken token) {
 
   private static Plan.Seat seat(Plan plan, String name) {
     return plan.seat(name)
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    Reason.LOCAL,
-                    "the plan has no party '"
-                        + name
-                        + "'; it has "
-                        + plan.seats().stream().map(Plan.Seat::name).toList()));
+        .orElseThrow(() ->
+            new AdminException(
+                Reason.LOCAL,
+                "the plan has no party '"
+                    + name
+                    + "'; it has "
+                    + plan.seats().stream().map(Plan.Seat::name).toList()));
   }
 
   /** Returns true unless a party is a requester, or the caller's own home has this ring already. */

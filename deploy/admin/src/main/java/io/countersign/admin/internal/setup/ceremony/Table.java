@@ -179,24 +179,21 @@ public record Table(Path home, LocalSeats own, Endpoint listen, Clock clock, Lis
     sources.stream()
         .filter(one -> !one.isLoopbackAddress() && one.getClass() != sources.get(0).getClass())
         .findFirst()
-        .ifPresent(
-            other ->
-                listener.progress(
-                    "A host that has only IPv%d gives --table '%s:%d'"
-                        .formatted(
-                            other instanceof Inet6Address ? 6 : 4,
-                            HostRoutes.literal(other),
-                            listen.port())));
+        .ifPresent(other ->
+            listener.progress(
+                "A host that has only IPv%d gives --table '%s:%d'"
+                    .formatted(
+                        other instanceof Inet6Address ? 6 : 4,
+                        HostRoutes.literal(other),
+                        listen.port())));
   }
 
   private Stream<Sites.Host> hosts() {
     Plan plan = own.plan();
     return plan.addsKeys()
         ? plan.seats().stream()
-            .map(
-                one ->
-                    new Sites.Host(
-                        one.name(), one.name(), Sites.hostOf(one.address()), List.of(one)))
+            .map(one ->
+                new Sites.Host(one.name(), one.name(), Sites.hostOf(one.address()), List.of(one)))
         : Sites.hosts(plan).stream();
   }
 

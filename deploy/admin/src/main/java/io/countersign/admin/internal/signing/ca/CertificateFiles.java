@@ -36,13 +36,10 @@ public final class CertificateFiles {
     List<Serials.Typed> typed = List.of(Serials.typed(serial));
     return ca.certificate(
             SerialLookup.resolve(ca, typed, /* allowUnknown= */ false, listener::progress).get(0))
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    Reason.LOCAL,
-                    "this CA has no certificate with the serial number "
-                        + serial
-                        + ": see 'ca list'"));
+        .orElseThrow(() ->
+            new AdminException(
+                Reason.LOCAL,
+                "this CA has no certificate with the serial number " + serial + ": see 'ca list'"));
   }
 
   private static boolean isIssuerOf(X509Certificate issuer, X509Certificate other) {

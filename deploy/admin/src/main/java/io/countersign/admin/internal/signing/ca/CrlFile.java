@@ -58,11 +58,10 @@ public record CrlFile(OutputFile file, Optional<RevocationList> published, boole
   public RevocationList fetch(CertificateAuthority ca, String key) throws InterruptedException {
     RevocationList crl =
         ca.newestCrl()
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        Reason.LOCAL,
-                        "the ring has no CRL of key " + key + ": sign one without --fetch"));
+            .orElseThrow(() ->
+                new AdminException(
+                    Reason.LOCAL,
+                    "the ring has no CRL of key " + key + ": sign one without --fetch"));
     if (published.filter(own -> own.number().compareTo(crl.number()) > 0).isPresent()) {
       throw new AdminException(
           Reason.INTEGRITY,

@@ -93,12 +93,11 @@ public record KrlFile(OutputFile file, PublicKey authority) {
     return content
         .filter(whole -> whole.length() <= MAX_BYTES)
         .flatMap(KrlSections::read)
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    AdminException.Reason.LOCAL,
-                    "%s is a revocation list that is damaged, signed or over 64 MiB, and replacing it could undo revocations: name another --output, and compare them with 'ssh-keygen -Q -l -f'"
-                        .formatted(file)));
+        .orElseThrow(() ->
+            new AdminException(
+                AdminException.Reason.LOCAL,
+                "%s is a revocation list that is damaged, signed or over 64 MiB, and replacing it could undo revocations: name another --output, and compare them with 'ssh-keygen -Q -l -f'"
+                    .formatted(file)));
   }
 
   private Section section(List<Long> serials) {

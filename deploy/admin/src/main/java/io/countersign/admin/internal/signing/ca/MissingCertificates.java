@@ -68,18 +68,16 @@ public final class MissingCertificates {
     Path folder = LogFolder.of(given).path();
     Ring.Party device =
         LogVerification.claimed(folder).stream()
-            .flatMap(
-                owner ->
-                    ring.history(owner.name()).stream()
-                        .filter(one -> one.serial().equals(owner.serial())))
+            .flatMap(owner ->
+                ring.history(owner.name()).stream()
+                    .filter(one -> one.serial().equals(owner.serial())))
             .filter(one -> one.role() == Role.DEVICE)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        AdminException.Reason.LOCAL,
-                        given
-                            + " has no log of a device of this ring: name a copy of a device's directory 'log'"));
+            .orElseThrow(() ->
+                new AdminException(
+                    AdminException.Reason.LOCAL,
+                    given
+                        + " has no log of a device of this ring: name a copy of a device's directory 'log'"));
     LogVerification.Result result =
         LogArchive.verifyWhole(
             folder,

@@ -104,11 +104,10 @@ public record OcspFolder(CertificateAuthority ca, String key, Path directory, Li
   private void requireNoneForgotten(Set<BigInteger> due) throws InterruptedException {
     List<BigInteger> revoked =
         due.stream()
-            .filter(
-                serial ->
-                    present(serial)
-                        .filter(response -> OcspStatus.isRevokedForGood(response.toByteArray()))
-                        .isPresent())
+            .filter(serial ->
+                present(serial)
+                    .filter(response -> OcspStatus.isRevokedForGood(response.toByteArray()))
+                    .isPresent())
             .toList();
     Optional<RevocationList> crl = revoked.isEmpty() ? Optional.empty() : ca.newestCrl();
     for (BigInteger serial : revoked) {

@@ -48,14 +48,9 @@ record GpgKey(
         certificate.userIds().stream().map(OpenPgpCertificate.UserId::text).toList(),
         certificate
             .find(own)
-            .flatMap(
-                key ->
-                    key.lapse(now)
-                        .or(
-                            () ->
-                                key.signs()
-                                    ? Optional.empty()
-                                    : Optional.of("is not for signing"))));
+            .flatMap(key ->
+                key.lapse(now)
+                    .or(() -> key.signs() ? Optional.empty() : Optional.of("is not for signing"))));
   }
 
   /** Returns true if the text can be the name of a ring's key. */

@@ -128,9 +128,8 @@ public record GpgListing(List<String> patterns, boolean colons) {
             key.isPrimary() ? "sec" : "ssb",
             own.isPresent() ? " " : "#",
             key.material()
-                .map(
-                    one ->
-                        one instanceof RSAKey ? "rsa" + key.packet().getBitStrength() : "ed25519")
+                .map(one ->
+                    one instanceof RSAKey ? "rsa" + key.packet().getBitStrength() : "ed25519")
                 .orElse("other"),
             key.packet().getKeyID(),
             LocalDate.ofInstant(key.created(), ZoneOffset.UTC),

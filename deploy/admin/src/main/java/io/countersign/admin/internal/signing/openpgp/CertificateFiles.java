@@ -43,13 +43,12 @@ final class CertificateFiles {
         found
             .map(one -> one.primary().fingerprint())
             .filter(one -> !one.equals(given.primary().fingerprint()));
-    other.ifPresent(
-        one ->
-            session
-                .listener()
-                .progress(
-                    "warning: in the ring, key %s belongs to another OpenPGP key, %s"
-                        .formatted(key, one)));
+    other.ifPresent(one ->
+        session
+            .listener()
+            .progress(
+                "warning: in the ring, key %s belongs to another OpenPGP key, %s"
+                    .formatted(key, one)));
     return other.isPresent() ? Optional.empty() : found;
   }
 
@@ -57,10 +56,9 @@ final class CertificateFiles {
   static Path pending(OutputFile target) {
     target.requireReplaceable(content -> false);
     return JobSigning.pendingFile(target)
-        .orElseThrow(
-            () ->
-                new FormatException(
-                    "the request is kept beside the result: name a file with --output"));
+        .orElseThrow(() ->
+            new FormatException(
+                "the request is kept beside the result: name a file with --output"));
   }
 
   static Octets armored(OpenPgpCertificate certificate) throws IOException {

@@ -111,11 +111,10 @@ public final class KeyUpkeep {
 
   private static Optional<String> holder(Ring ring, OpenPgpCertificate certificate) {
     return ring.keys().stream()
-        .filter(
-            key ->
-                !key.deleted()
-                    && certificate.find(key.verificationKey()).stream()
-                        .anyMatch(OpenPgpCertificate.Key::isPrimary))
+        .filter(key ->
+            !key.deleted()
+                && certificate.find(key.verificationKey()).stream()
+                    .anyMatch(OpenPgpCertificate.Key::isPrimary))
         .map(Ring.KeySet::name)
         .findFirst();
   }
@@ -156,9 +155,8 @@ public final class KeyUpkeep {
     return session.ring().keys().stream()
         .filter(key -> !key.deleted() && certificate.find(key.verificationKey()).contains(subkey))
         .map(Ring.KeySet::name)
-        .filter(
-            name ->
-                RequesterRights.hasKey(session.ring().policy(), session.access().requester(), name))
+        .filter(name ->
+            RequesterRights.hasKey(session.ring().policy(), session.access().requester(), name))
         .findFirst();
   }
 
@@ -324,12 +322,9 @@ public final class KeyUpkeep {
             .ring()
             .key(subkey.get())
             .map(key -> certificate.find(key.verificationKey()))
-            .orElseGet(
-                () ->
-                    certificate
-                        .find(subkey.get().replace(" ", "").toUpperCase(Locale.ROOT))
-                        .stream()
-                        .toList());
+            .orElseGet(() ->
+                certificate.find(subkey.get().replace(" ", "").toUpperCase(Locale.ROOT)).stream()
+                    .toList());
     if (found.size() != 1 || found.get(0).isPrimary()) {
       throw new FormatException(
           "--subkey names no single subkey of this key: give one of "

@@ -40,10 +40,9 @@ class EnrolmentsIT {
 
   @Test
   void aRingRefusesACardThatItDoesNotList() {
-    assertThatThrownBy(
-            () ->
-                Cards.requireEnrolled(
-                    TestRing.shared(2, 3, 2, 2).freshRing(), location.open("", pin())))
+    assertThatThrownBy(() ->
+            Cards.requireEnrolled(
+                TestRing.shared(2, 3, 2, 2).freshRing(), location.open("", pin())))
         .isInstanceOfSatisfying(
             AdminException.class, e -> assertThat(e.reason()).isEqualTo(Reason.REFUSED));
   }

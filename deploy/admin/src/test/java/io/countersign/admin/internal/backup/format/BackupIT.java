@@ -173,11 +173,10 @@ class BackupIT {
     for (int set = 0; set < 1 << cards.size(); set++) {
       KeyPieces pieces = new KeyPieces(file.header());
       BitSet.valueOf(new long[] {set}).stream()
-          .forEach(
-              card -> {
-                pieces.add(all.get(card));
-                pieces.add(all.get(card));
-              });
+          .forEach(card -> {
+            pieces.add(all.get(card));
+            pieces.add(all.get(card));
+          });
       if (Integer.bitCount(set) >= need) {
         assertThat(open(file, pieces)).isEqualTo(bytes(100));
       } else {
@@ -275,11 +274,10 @@ class BackupIT {
     }
     List<String> seen = new ArrayList<>();
 
-    assertThatThrownBy(
-            () ->
-                Archive.read(
-                    new ByteArrayInputStream(packed.toByteArray()),
-                    (entry, content) -> seen.add(entry)))
+    assertThatThrownBy(() ->
+            Archive.read(
+                new ByteArrayInputStream(packed.toByteArray()),
+                (entry, content) -> seen.add(entry)))
         .hasMessageContaining("outside");
     assertThat(seen).isEmpty();
   }

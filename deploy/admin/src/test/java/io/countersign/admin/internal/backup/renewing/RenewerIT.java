@@ -217,11 +217,10 @@ class RenewerIT {
     TokenKey next = SoftToken.in(hsm.resolve("new")).choice().enrol(restored, NODE).key();
     Archive.Visitor unpacker = Archive.into(restored);
     PartyContent.of(conf, NodeConfigReader.read(conf))
-        .visit(
-            (name, content) -> {
-              assertThat(name).doesNotContain("token");
-              unpacker.entry(name, content);
-            });
+        .visit((name, content) -> {
+          assertThat(name).doesNotContain("token");
+          unpacker.entry(name, content);
+        });
     unpacker.entry("keys/token.json", InputStream.nullInputStream());
     assertThat(restored.resolve("keys/token.json")).doesNotExist();
     Path unusual = Files.writeString(restored.resolve("keys/pin.txt"), "1234");
@@ -284,10 +283,9 @@ class RenewerIT {
     assertThat(kept.confirmsCopyOf(NODE)).isFalse();
 
     assertThat(renewer().renew(ring, NOW)).isEmpty();
-    assertThatThrownBy(
-            () ->
-                new ReceiptExchange(folder(), ring)
-                    .confirmRenewed(RenewingBackups.of(ring, NODE).orElseThrow(), reports.get(0)))
+    assertThatThrownBy(() ->
+            new ReceiptExchange(folder(), ring)
+                .confirmRenewed(RenewingBackups.of(ring, NODE).orElseThrow(), reports.get(0)))
         .hasMessageContaining("no coordinator took");
     assertThat(kept.confirmsCopyOf(NODE)).isTrue();
   }

@@ -316,10 +316,9 @@ class StandbyWatchIT {
         () -> {
           records.add(live.pass(change -> change.custody(custody -> custody.with(cold))));
           records.add(
-              live.pass(
-                  change ->
-                      change.custody(
-                          custody -> custody.with(new Custody.Restore("r", DEVICE, cold.id())))));
+              live.pass(change ->
+                  change.custody(
+                      custody -> custody.with(new Custody.Restore("r", DEVICE, cold.id())))));
         });
     loseDeviceIn(10);
     expectProblemIn(80, "from a former machine");
@@ -391,10 +390,9 @@ class StandbyWatchIT {
     watchFor(2);
     cards =
         new CustodianCards(
-            List.of(
-                () -> {
-                  throw new AdminException(AdminException.Reason.LOCAL, "wrong PIN");
-                }));
+            List.of(() -> {
+              throw new AdminException(AdminException.Reason.LOCAL, "wrong PIN");
+            }));
 
     assertThatThrownBy(this::watch).hasMessage("wrong PIN");
 

@@ -302,9 +302,8 @@ class ProofIT {
   void aRequestCannotCarryTheLockOfAnotherDevice() throws Exception {
     LockFile lock = lock(1);
     var waiting = (Proof.Waiting) proof(List.of()).of(List.of(backup("device-2", lock)));
-    assertThatThrownBy(
-            () ->
-                new ProofRequest(1, waiting.request().proof(), List.of(ProofRequest.Lock.of(lock))))
+    assertThatThrownBy(() ->
+            new ProofRequest(1, waiting.request().proof(), List.of(ProofRequest.Lock.of(lock))))
         .hasMessageContaining("none of its backups");
   }
 }

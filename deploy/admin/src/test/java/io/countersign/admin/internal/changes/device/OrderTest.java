@@ -79,10 +79,9 @@ class OrderTest {
     sign(
         new Order(ring, new HolderSettings(List.of("bo", "cy"), Optional.empty()))
             .register(create("opal"), "device-1"));
-    assertThatThrownBy(
-            () ->
-                new Order(ring, new HolderSettings(List.of(), Optional.of(3)))
-                    .add(main(), List.of("opal"), Optional.empty()))
+    assertThatThrownBy(() ->
+            new Order(ring, new HolderSettings(List.of(), Optional.of(3)))
+                .add(main(), List.of("opal"), Optional.empty()))
         .hasMessageContainingAll("needs 3 approvers", "bo, cy", "--approvers");
 
     sign(order().add(main(), List.of("opal"), Optional.of(3)));

@@ -72,23 +72,21 @@ class RebuildOrderTest {
     RingChange adding = people.add(RingChange.of(ring), "zoe", List.of("device-1"));
     people.take(
         ring,
-        adding.policy(
-            policy -> {
-              String served =
-                  Enrolment.verified(policy.person("zoe").orElseThrow().enrolment())
-                      .served("desk")
-                      .sign(people.signer("zoe"));
-              return policy
-                  .with(new AccessPolicy.Person("zoe", "", "", served))
-                  .delegations(
-                      none ->
-                          new Delegations(
-                              List.of(),
-                              List.of(),
-                              List.of(),
-                              List.of(),
-                              List.of(new Delegations.Served("zoe", "desk"))));
-            }));
+        adding.policy(policy -> {
+          String served =
+              Enrolment.verified(policy.person("zoe").orElseThrow().enrolment())
+                  .served("desk")
+                  .sign(people.signer("zoe"));
+          return policy
+              .with(new AccessPolicy.Person("zoe", "", "", served))
+              .delegations(none ->
+                  new Delegations(
+                      List.of(),
+                      List.of(),
+                      List.of(),
+                      List.of(),
+                      List.of(new Delegations.Served("zoe", "desk"))));
+        }));
     RingChange change = RingChange.of(ring);
 
     assertThat(RebuildOrder.giveKeys(ring, change, node("porch", "fra:2"))).isEmpty();

@@ -89,10 +89,10 @@ class MembershipChangesTest {
 
     String text =
         """
-    version = 2, ring = %s, lead = device-1
-    keys = [ { name = ferry, purpose = document, bits = 2048, threshold = 2, quorum = 2
-               devices = [ device-1, device-2 ], %s } ]
-    """;
+        version = 2, ring = %s, lead = device-1
+        keys = [ { name = ferry, purpose = document, bits = 2048, threshold = 2, quorum = 2
+                   devices = [ device-1, device-2 ], %s } ]
+        """;
     Path file = folder.resolve("keys.conf");
     Supplier<Plan> plan = () -> FurtherKeysReader.read(file, ring, "0".repeat(32), Instant.now());
     PrivateFiles.replace(file, text.formatted(ring.name(), ""));
@@ -111,9 +111,8 @@ class MembershipChangesTest {
 
   @BeforeEach
   void convert() {
-    takeOnce(
-        () ->
-            changes().revoke(ApproverChanges.machines(ring)).add(team, post(ALL), until).change());
+    takeOnce(() ->
+        changes().revoke(ApproverChanges.machines(ring)).add(team, post(ALL), until).change());
   }
 
   @Test
@@ -196,18 +195,12 @@ class MembershipChangesTest {
   @Test
   void settingsThatAreNotNamedStay() {
     Optional<Boolean> keep = Optional.empty();
-    takeOnce(
-        () ->
-            PolicyChanges.settings(
-                ring,
-                TestRing.MAIN,
-                new PolicyChanges.Settings(keep, Optional.of(true), keep, keep)));
-    takeOnce(
-        () ->
-            PolicyChanges.settings(
-                ring,
-                TestRing.MAIN,
-                new PolicyChanges.Settings(keep, keep, Optional.of(true), keep)));
+    takeOnce(() ->
+        PolicyChanges.settings(
+            ring, TestRing.MAIN, new PolicyChanges.Settings(keep, Optional.of(true), keep, keep)));
+    takeOnce(() ->
+        PolicyChanges.settings(
+            ring, TestRing.MAIN, new PolicyChanges.Settings(keep, keep, Optional.of(true), keep)));
     takeOnce(
         () -> PolicyChanges.requester(ring, TestRing.REQUESTER, List.of(), Optional.of("ada")));
 
@@ -218,11 +211,9 @@ class MembershipChangesTest {
 
   @Test
   void aMemberOfAClassJoinsByALocalChange() {
-    takeOnce(
-        () ->
-            PolicyChanges.addClass(
-                ring,
-                new AccessPolicy.LocalClass("clerks", "device-1", 2, List.of(TestRing.MAIN))));
+    takeOnce(() ->
+        PolicyChanges.addClass(
+            ring, new AccessPolicy.LocalClass("clerks", "device-1", 2, List.of(TestRing.MAIN))));
     RingChange joins =
         add(
             new ApproverChanges.Post(
@@ -244,16 +235,15 @@ class MembershipChangesTest {
             "\ufeffversion = 1\r\nrules = [ { names = [\"*.tgz\"], per-hour = 5 } ]\r\n");
     var hosting = new ApproverChanges.Hosting("agents-1", RulesFile.read(file));
     EnrolmentFile robot = enrol("robot");
-    takeOnce(
-        () ->
-            add(
-                new ApproverChanges.Post(
-                    List.of("device-1"),
-                    List.of(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.of(hosting)),
-                robot));
+    takeOnce(() ->
+        add(
+            new ApproverChanges.Post(
+                List.of("device-1"),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(hosting)),
+            robot));
 
     assertThat(OverviewText.lines(Overview.of(ring).only("robot")))
         .endsWith(

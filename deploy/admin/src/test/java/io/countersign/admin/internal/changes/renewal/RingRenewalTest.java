@@ -3,10 +3,9 @@ package io.countersign.admin.internal.changes.renewal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.coordinator.internal.assessment.findings.ExpiryFindings;
 import io.countersign.deploy.local.RingFolder;
-import io.countersign.deploy.tls.TlsIdentity;
+import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
@@ -86,12 +85,11 @@ class RingRenewalTest {
     PartyRenewal.checkReplacement(before, wrong, false);
     MADE.take(ring, RingChange.of(ring).renew(before.name(), wrong, true));
 
-    assertThatThrownBy(
-            () ->
-                PartyRenewal.checkReplacement(
-                    ring.party(before.name()).orElseThrow(),
-                    TestRing.freshCertificate(before.name()),
-                    false))
+    assertThatThrownBy(() ->
+            PartyRenewal.checkReplacement(
+                ring.party(before.name()).orElseThrow(),
+                TestRing.freshCertificate(before.name()),
+                false))
         .hasMessageContaining("could be locked out");
   }
 

@@ -56,15 +56,14 @@ class RingStartTest {
   @Test
   void namesWhatWasGivenUpAndDoesNotWaitForIt() throws Exception {
     giveUp("amber", "ended with exit code 64");
-    assertThatThrownBy(
-            () ->
-                new RingStart(ring, said::add)
-                    .await(
-                        (absent, wait) -> {
-                          assertThat(absent).containsExactly("amber");
-                          return STATUS;
-                        },
-                        LONG))
+    assertThatThrownBy(() ->
+            new RingStart(ring, said::add)
+                .await(
+                    (absent, wait) -> {
+                      assertThat(absent).containsExactly("amber");
+                      return STATUS;
+                    },
+                    LONG))
         .isInstanceOf(AdminException.class)
         .hasMessageContaining("amber")
         .asInstanceOf(type(AdminException.class))
@@ -85,31 +84,29 @@ class RingStartTest {
               said.add(line);
               noticed.countDown();
             });
-    assertThatThrownBy(
-            () ->
-                start.await(
-                    (absent, wait) -> {
-                      giveUp("basalt", "ended with exit code 65");
-                      noticed.await();
-                      return STATUS;
-                    },
-                    LONG))
+    assertThatThrownBy(() ->
+            start.await(
+                (absent, wait) -> {
+                  giveUp("basalt", "ended with exit code 65");
+                  noticed.await();
+                  return STATUS;
+                },
+                LONG))
         .hasMessageContaining("basalt");
     assertThat(said).hasSize(1);
   }
 
   @Test
   void doesNotWaitForAnAnswerOfACoordinatorThatWasGivenUp() {
-    assertThatThrownBy(
-            () ->
-                new RingStart(ring, said::add)
-                    .await(
-                        (absent, wait) -> {
-                          giveUp("coordinator", "ended with exit code 64");
-                          new CountDownLatch(1).await();
-                          return STATUS;
-                        },
-                        LONG))
+    assertThatThrownBy(() ->
+            new RingStart(ring, said::add)
+                .await(
+                    (absent, wait) -> {
+                      giveUp("coordinator", "ended with exit code 64");
+                      new CountDownLatch(1).await();
+                      return STATUS;
+                    },
+                    LONG))
         .isInstanceOf(AdminException.class)
         .hasMessageContaining("countersign node start coordinator");
   }

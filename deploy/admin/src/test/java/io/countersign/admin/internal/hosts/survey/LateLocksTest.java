@@ -1,12 +1,13 @@
 package io.countersign.admin.internal.hosts.survey;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
-import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
 import java.nio.file.Files;

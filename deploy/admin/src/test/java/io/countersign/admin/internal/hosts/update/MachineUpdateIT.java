@@ -234,9 +234,8 @@ class MachineUpdateIT {
   @Test
   void onlyBuildsThatTheRecordNamesAreKept() throws Exception {
     Software.Build former = Software.Build.running("b".repeat(64));
-    machine.live.pass(
-        change ->
-            change.policy(policy -> policy.with(Software.of(FakeMachine.BUILD, List.of(former)))));
+    machine.live.pass(change ->
+        change.policy(policy -> policy.with(Software.of(FakeMachine.BUILD, List.of(former)))));
     Path named = Files.createDirectory(machine.store.directory(former.hash()));
     Path dropped = Files.createDirectory(machine.store.directory("c".repeat(64)));
 

@@ -247,15 +247,14 @@ class RolloutIT {
 
   /** Returns a source whose device disarms after a minute. Its turn begins at second 135. */
   private FakeNode source() throws IOException {
-    live.pass(
-        change ->
-            change
-                .put(FakeRing.party("vault", Role.DEVICE, "h:1"))
-                .put(FakeRing.party("vault-server", Role.MESSAGE_SERVER, "h:2"))
-                .put(FakeRing.party("pulse", Role.HEARTBEAT, "h:3"))
-                .guard(
-                    new GuardPolicy(
-                        "vault", List.of("pulse"), 1, 60_000, 600_000, List.of(), 0, 0, 0, false)));
+    live.pass(change ->
+        change
+            .put(FakeRing.party("vault", Role.DEVICE, "h:1"))
+            .put(FakeRing.party("vault-server", Role.MESSAGE_SERVER, "h:2"))
+            .put(FakeRing.party("pulse", Role.HEARTBEAT, "h:3"))
+            .guard(
+                new GuardPolicy(
+                    "vault", List.of("pulse"), 1, 60_000, 600_000, List.of(), 0, 0, 0, false)));
     live.refresh();
     return machine.add("pulse");
   }

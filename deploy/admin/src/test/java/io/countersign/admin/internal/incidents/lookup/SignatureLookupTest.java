@@ -72,10 +72,10 @@ class SignatureLookupTest {
   private void list(String id, SignatureAlgorithm algorithm, String digest, String moreFields) {
     String entry =
         """
-    {"id":"%s","state":"signed","accepted":1,"ended":2,"key":"main","purpose":"document",
-     "algorithm":"%s","requester":"operator","name":"bill","size":17,"digest":"%s","note":"",
-     "job":{},"under":"","approvals":[],"refusals":[],"reason":""%s}
-    """
+        {"id":"%s","state":"signed","accepted":1,"ended":2,"key":"main","purpose":"document",
+         "algorithm":"%s","requester":"operator","name":"bill","size":17,"digest":"%s","note":"",
+         "job":{},"under":"","approvals":[],"refusals":[],"reason":""%s}
+        """
             .formatted(id, algorithm.label(), digest, moreFields);
     history.add(
         Json.readIgnoringUnknown(
@@ -132,9 +132,8 @@ class SignatureLookupTest {
   @Test
   void anEntryWithoutEvidenceDoesNotOutweighTheLogs() throws Exception {
     Octets signature = sign(PKCS1);
-    evidence.replaceAll(
-        (id, file) ->
-            TestEvidence.of(RING, RING.request(DOCUMENT, PKCS1, "parallel", AT), AT).octets());
+    evidence.replaceAll((id, file) ->
+        TestEvidence.of(RING, RING.request(DOCUMENT, PKCS1, "parallel", AT), AT).octets());
     assertThat(ask(signature).notes()).anyMatch(note -> note.contains("NOT VALID"));
     evidence.clear();
     assertThat(ask(signature).verdict()).isEqualTo(Verdict.UNPROVEN);
@@ -164,10 +163,9 @@ class SignatureLookupTest {
             "holds no signature",
             "-----BEGIN PGP SIGNED MESSAGE-----\n\na\n-----BEGIN PGP SIGNATURE-----\n\nAAAA\n-----END PGP SIGNATURE-----\n",
             "damaged")
-        .forEach(
-            (text, answer) ->
-                assertThatThrownBy(() -> ask(Octets.of(text.getBytes(StandardCharsets.UTF_8))))
-                    .hasMessageContaining(answer));
+        .forEach((text, answer) ->
+            assertThatThrownBy(() -> ask(Octets.of(text.getBytes(StandardCharsets.UTF_8))))
+                .hasMessageContaining(answer));
   }
 
   @Test

@@ -181,14 +181,13 @@ class PausingTest implements PauseCalls {
         .anyMatch(line -> line.matches(".* grant of operator, .* up to 1000 signatures .*"))
         .noneMatch(line -> line.contains("of ci"))
         .noneMatch(line -> line.contains("\n"));
-    assertThatThrownBy(
-            () ->
-                new HeldList(
-                        List.of(
-                            new HeldList.Item("aa", Optional.empty()),
-                            new HeldList.Item("ab", Optional.empty())),
-                        Optional.empty())
-                    .kept(List.of("a")))
+    assertThatThrownBy(() ->
+            new HeldList(
+                    List.of(
+                        new HeldList.Item("aa", Optional.empty()),
+                        new HeldList.Item("ab", Optional.empty())),
+                    Optional.empty())
+                .kept(List.of("a")))
         .hasMessageContaining("names 2");
     answersIn(1, "device-1", true);
     assertThat(

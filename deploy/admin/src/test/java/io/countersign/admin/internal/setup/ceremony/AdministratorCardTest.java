@@ -30,10 +30,9 @@ class AdministratorCardTest {
 
   @Test
   void aMissingCardIsAskedForByItsHoldersName(@TempDir Path home) {
-    assertThatThrownBy(
-            () ->
-                AdministratorCard.unlock(
-                    plan, CeremonyFolder.of(home, plan.ring()), Optional::empty, START))
+    assertThatThrownBy(() ->
+            AdministratorCard.unlock(
+                plan, CeremonyFolder.of(home, plan.ring()), Optional::empty, START))
         .hasMessageContaining("administrator ada signs with a card");
   }
 }

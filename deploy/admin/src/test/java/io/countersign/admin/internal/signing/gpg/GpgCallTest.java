@@ -53,12 +53,11 @@ class GpgCallTest {
             "-b --passphrase-fd 0", "passphrase",
             "-b --status-fd x", "--status-fd",
             "-bu", "needs a value")
-        .forEach(
-            (line, why) ->
-                assertThatThrownBy(() -> call(line))
-                    .as(line)
-                    .isInstanceOf(AdminException.class)
-                    .hasMessageContaining(why));
+        .forEach((line, why) ->
+            assertThatThrownBy(() -> call(line))
+                .as(line)
+                .isInstanceOf(AdminException.class)
+                .hasMessageContaining(why));
   }
 
   private static GpgKey key(

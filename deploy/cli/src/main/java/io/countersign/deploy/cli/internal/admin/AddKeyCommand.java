@@ -142,12 +142,11 @@ final class AddKeyCommand implements Callable<Integer> {
         PlanOutput.write(plan, output.get(), file, RingSites.names(session.ring()));
         unlock
             .mode()
-            .ifPresent(
-                mode ->
-                    Console.say(
-                        "the plan has no unlock mode: give --unlock "
-                            + mode
-                            + " again with the transcript"));
+            .ifPresent(mode ->
+                Console.say(
+                    "the plan has no unlock mode: give --unlock "
+                        + mode
+                        + " again with the transcript"));
         return ExitCode.DONE.code();
       }
       if (PlanFile.isOfOneCeremony(file)) {
@@ -201,9 +200,8 @@ final class AddKeyCommand implements Callable<Integer> {
         new ArrayList<>(List.of("countersign", "key", "add", transcript.toString()));
     files
         .typed()
-        .forEach(
-            (bound, value) ->
-                words.addAll(List.of(bound == Bound.FORMAT ? "--as" : "--compare", value)));
+        .forEach((bound, value) ->
+            words.addAll(List.of(bound == Bound.FORMAT ? "--as" : "--compare", value)));
     permit.forEach(rule -> words.addAll(List.of("--permit", rule)));
     Console.say(
         "the devices have their shares. If this command stops before the keys are added, resume"

@@ -105,11 +105,8 @@ public final class BackupCommand implements Callable<Integer> {
           && !parsed.isVersionHelpRequested()
           && command.names.stream()
               .skip(1)
-              .allMatch(
-                  name ->
-                      Name.isValid(name)
-                          && !name.equals("confirm")
-                          && Files.notExists(Path.of(name)));
+              .allMatch(name ->
+                  Name.isValid(name) && !name.equals("confirm") && Files.notExists(Path.of(name)));
     } catch (CommandLine.ParameterException notForBackup) {
       return false;
     }

@@ -182,11 +182,10 @@ public final class RestoreCommand implements Callable<Integer> {
         .write(Octets.of(Json.write(request)), PieceExchange.startsWith("recipient"));
     request
         .headers()
-        .forEach(
-            header ->
-                Console.say(
-                    "%s needs %d of %s"
-                        .formatted(header.party(), header.need(), header.custodianNames())));
+        .forEach(header ->
+            Console.say(
+                "%s needs %d of %s"
+                    .formatted(header.party(), header.need(), header.custodianNames())));
     Console.say(
         "Send them %s, for 'countersign backup release', and read them its words: %s"
             .formatted(REQUEST, request.words()));

@@ -179,12 +179,11 @@ final class CaListCommand implements Callable<Integer> {
             .find(CertificateQuery.all(CertificateType.SSH).withSerials(List.of(number)))
             .stream()
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new CommandFailure(
-                        ExitCode.LOCAL,
-                        "this CA has no certificate with the serial number %d: see 'ca list --ssh'"
-                            .formatted(number)));
+            .orElseThrow(() ->
+                new CommandFailure(
+                    ExitCode.LOCAL,
+                    "this CA has no certificate with the serial number %d: see 'ca list --ssh'"
+                        .formatted(number)));
     String line = SshEncoding.line(found.encoded().toByteArray());
     if (options.json()) {
       Map<String, Object> fields =

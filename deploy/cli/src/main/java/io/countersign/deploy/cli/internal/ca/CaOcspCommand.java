@@ -91,13 +91,12 @@ final class CaOcspCommand implements Callable<Integer> {
           folder.renew(all ? folder.due(lifetime) : certificates(ca), lifetime, signing::run);
       List<Map<String, String>> written =
           result.written().stream()
-              .map(
-                  one ->
-                      Map.of(
-                          "serial",
-                          one.serial().toString(16),
-                          "status",
-                          one.revoked() ? "revoked" : "good"))
+              .map(one ->
+                  Map.of(
+                      "serial",
+                      one.serial().toString(16),
+                      "status",
+                      one.revoked() ? "revoked" : "good"))
               .toList();
       Console.say("responses written: " + written.size());
       return CaSigning.report(

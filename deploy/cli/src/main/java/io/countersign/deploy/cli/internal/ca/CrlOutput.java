@@ -130,11 +130,9 @@ final class CrlOutput {
       KrlFile krl = krl(options, List.of());
       Optional<RevocationList> newest = ca.newestCrl();
       krl.write(
-          newest.orElseThrow(
-              () ->
-                  new CommandFailure(
-                      ExitCode.LOCAL,
-                      "key " + options.key() + " has no list yet: leave out --fetch")));
+          newest.orElseThrow(() ->
+              new CommandFailure(
+                  ExitCode.LOCAL, "key " + options.key() + " has no list yet: leave out --fetch")));
       return report(new CaResult<>(newest, Optional.empty()), krl.file(), options);
     }
     CrlFile target = target(options, ca, List.of());

@@ -29,9 +29,8 @@ final class Labels {
     return values.stream()
         .filter(value -> Arguments.folded(label.apply(value)).equals(Arguments.folded(text)))
         .findAny()
-        .orElseThrow(
-            () ->
-                new TypeConversionException(
-                    "it is one of " + String.join(", ", values.stream().map(label).toList())));
+        .orElseThrow(() ->
+            new TypeConversionException(
+                "it is one of " + String.join(", ", values.stream().map(label).toList())));
   }
 }

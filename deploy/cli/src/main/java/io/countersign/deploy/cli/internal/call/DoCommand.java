@@ -168,12 +168,11 @@ public final class DoCommand implements Callable<Integer> {
     return Arrays.stream(Operation.values())
         .filter(op -> op.toString().equals(word))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new CommandFailure(
-                    ExitCode.LOCAL,
-                    "'%s' is not an operation: use one of %s"
-                        .formatted(word, Arrays.toString(Operation.values()))));
+        .orElseThrow(() ->
+            new CommandFailure(
+                ExitCode.LOCAL,
+                "'%s' is not an operation: use one of %s"
+                    .formatted(word, Arrays.toString(Operation.values()))));
   }
 
   private void requireFitting(Operation op) {

@@ -347,12 +347,11 @@ public final class CardCommands {
         .card
         .location()
         .publicData()
-        .orElseGet(
-            () -> {
-              try (ApproverCard card = options.card.unlock(options.nonInteractive)) {
-                return PublicCard.of(card);
-              }
-            });
+        .orElseGet(() -> {
+          try (ApproverCard card = options.card.unlock(options.nonInteractive)) {
+            return PublicCard.of(card);
+          }
+        });
   }
 
   private static int write(EnrolmentFile request, OutputFile file, Options options)

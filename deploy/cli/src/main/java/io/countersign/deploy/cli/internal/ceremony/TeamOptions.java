@@ -122,11 +122,10 @@ final class TeamOptions {
             .splitAsStream(typed)
             .map(String::strip)
             .filter(entry -> !entry.isEmpty())
-            .map(
-                custodian ->
-                    Name.isValid(custodian)
-                        ? custodian
-                        : Path.of(custodian).toAbsolutePath().toString())
+            .map(custodian ->
+                Name.isValid(custodian)
+                    ? custodian
+                    : Path.of(custodian).toAbsolutePath().toString())
             .toList();
     return releases.setup(ring, chosen, published.map(Path::toAbsolutePath), questions);
   }

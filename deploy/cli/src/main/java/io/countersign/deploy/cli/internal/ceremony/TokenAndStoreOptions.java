@@ -134,11 +134,10 @@ final class TokenAndStoreOptions {
       String answer =
           terminal
               .map(console -> console.ask(question))
-              .orElseThrow(
-                  () ->
-                      new CommandFailure(
-                          ExitCode.LOCAL,
-                          "each site of this ring names a token and a backup store: add --token URI --token-pin-file FILE and --via 'ssh USER@HOST'. To go without, add --without token,store"))
+              .orElseThrow(() ->
+                  new CommandFailure(
+                      ExitCode.LOCAL,
+                      "each site of this ring names a token and a backup store: add --token URI --token-pin-file FILE and --via 'ssh USER@HOST'. To go without, add --without token,store"))
               .strip()
               .replaceFirst("^(['\"])(.*)\\1$", "$2");
       if (!answer.isEmpty()) {

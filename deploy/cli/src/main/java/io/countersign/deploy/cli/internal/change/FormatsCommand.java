@@ -63,14 +63,13 @@ public final class FormatsCommand implements Callable<Integer> {
       return;
     }
     Console.print("ring " + ring.name() + " writes records of version " + ring.formatVersion());
-    nodes.forEach(
-        (name, reader) ->
-            Console.print(
-                "  %-24s %s"
-                    .formatted(
-                        name,
-                        reader.version() == RecordReaders.UNKNOWN
-                            ? "unknown"
-                            : "reads up to " + reader.version() + " (" + reader.source() + ")")));
+    nodes.forEach((name, reader) ->
+        Console.print(
+            "  %-24s %s"
+                .formatted(
+                    name,
+                    reader.version() == RecordReaders.UNKNOWN
+                        ? "unknown"
+                        : "reads up to " + reader.version() + " (" + reader.source() + ")")));
   }
 }

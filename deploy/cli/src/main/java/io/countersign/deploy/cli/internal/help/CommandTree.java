@@ -74,15 +74,14 @@ public final class CommandTree {
         row.isGroup() || next(row.path(), rest).isPresent()
             ? Optional.of(group(row))
             : row.type().map(CommandLine::new);
-    made.ifPresent(
-        command -> {
-          command.getCommandSpec().name(row.name());
-          if (row.isAlias()) {
-            command.getCommandSpec().usageMessage().hidden(true).footer(newSpellings(row));
-          }
-          parent.addSubcommand(row.name(), command);
-          addBelow(command, row.path(), rest);
-        });
+    made.ifPresent(command -> {
+      command.getCommandSpec().name(row.name());
+      if (row.isAlias()) {
+        command.getCommandSpec().usageMessage().hidden(true).footer(newSpellings(row));
+      }
+      parent.addSubcommand(row.name(), command);
+      addBelow(command, row.path(), rest);
+    });
   }
 
   private static CommandLine group(Row row) {
@@ -96,10 +95,9 @@ public final class CommandTree {
         alias.isGroup() ? CommandTable.below(alias.path()).stream() : Stream.of(alias);
     return Stream.concat(
             Stream.of(""),
-            moved.map(
-                row ->
-                    "'%s' is now '%s'."
-                        .formatted(String.join(" ", row.path()), String.join(" ", row.current()))))
+            moved.map(row ->
+                "'%s' is now '%s'."
+                    .formatted(String.join(" ", row.path()), String.join(" ", row.current()))))
         .toArray(String[]::new);
   }
 }

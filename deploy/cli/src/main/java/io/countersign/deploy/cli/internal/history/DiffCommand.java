@@ -52,9 +52,8 @@ public final class DiffCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    return options.records(
-        (records, texts) ->
-            show(RecordComparison.of(records.genesis(), records.texts(), texts, from, to)));
+    return options.records((records, texts) ->
+        show(RecordComparison.of(records.genesis(), records.texts(), texts, from, to)));
   }
 
   private int show(RecordComparison compared) {

@@ -139,12 +139,11 @@ public final class ApproveCommand implements Callable<Integer> {
     }
     Map<String, String> ids = new HashMap<>();
     List<String> rows = new ArrayList<>();
-    waiting.forEach(
-        (id, line) -> {
-          String number = String.valueOf(ids.size() + 1);
-          ids.put(number, id);
-          rows.addAll(Review.rows(number + ". " + line));
-        });
+    waiting.forEach((id, line) -> {
+      String number = String.valueOf(ids.size() + 1);
+      ids.put(number, id);
+      rows.addAll(Review.rows(number + ". " + line));
+    });
     String answer =
         terminal.apply(
             String.join("\n", rows) + "\nWhich one do you want to read? Type its number: ");

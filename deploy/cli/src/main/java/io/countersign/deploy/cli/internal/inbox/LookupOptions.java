@@ -69,12 +69,10 @@ final class LookupOptions {
   int run(ApproverOptions options, Optional<String> principal)
       throws IOException, InterruptedException {
     Path path =
-        signature.orElseThrow(
-            () ->
-                new CommandFailure(
-                    ExitCode.LOCAL,
-                    (document.isPresent() ? "--document" : "--distrust")
-                        + " needs --signature FILE"));
+        signature.orElseThrow(() ->
+            new CommandFailure(
+                ExitCode.LOCAL,
+                (document.isPresent() ? "--document" : "--distrust") + " needs --signature FILE"));
     List<Origin> origins = find(SuspectFile.read(path, document), options, principal);
     Origin.Verdict verdict = Origin.worst(origins);
     int exit = exit(verdict).code();

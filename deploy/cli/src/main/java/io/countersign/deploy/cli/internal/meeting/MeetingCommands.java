@@ -78,10 +78,8 @@ public final class MeetingCommands {
     return Confirmation.systemTerminal()
         .filter(any -> !options.isNonInteractive())
         .map(terminal -> terminal.ask("Today's date, by a phone or a calendar (YYYY-MM-DD): "))
-        .orElseThrow(
-            () ->
-                new CommandFailure(
-                    ExitCode.LOCAL,
-                    "nobody can be asked for today's date: give --date YYYY-MM-DD"));
+        .orElseThrow(() ->
+            new CommandFailure(
+                ExitCode.LOCAL, "nobody can be asked for today's date: give --date YYYY-MM-DD"));
   }
 }

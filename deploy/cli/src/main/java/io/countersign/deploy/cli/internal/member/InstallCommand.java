@@ -107,13 +107,12 @@ public final class InstallCommand implements Callable<Integer> {
     List<String> updated = result.updated();
     Map<String, String> waiting = new LinkedHashMap<>(installed);
     waiting.keySet().removeIf(node -> started.contains(node) || !isStartedByHand(ring, node));
-    waiting.forEach(
-        (name, place) ->
-            Console.say(
-                ring.party(name).orElseThrow().role() == Role.REQUESTER
-                    ? "try it: countersign status --ring " + ring.name()
-                    : "start it: systemctl enable --now countersign@%s, or countersign node run --conf %s/node.conf"
-                        .formatted(name, place)));
+    waiting.forEach((name, place) ->
+        Console.say(
+            ring.party(name).orElseThrow().role() == Role.REQUESTER
+                ? "try it: countersign status --ring " + ring.name()
+                : "start it: systemctl enable --now countersign@%s, or countersign node run --conf %s/node.conf"
+                    .formatted(name, place)));
     if (!updated.isEmpty() && ring.interimCoordinator().isPresent()) {
       Console.say(
           "these accept the interim coordinator: %s. Nodes that need a restart exit with 75 for it; restart those of release 0.4.0 or earlier yourself"

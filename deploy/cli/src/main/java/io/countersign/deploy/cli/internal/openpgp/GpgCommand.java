@@ -79,9 +79,8 @@ final class GpgCommand implements Callable<Integer> {
     Optional<OutputFile> descriptor =
         call.status()
             .filter(number -> number != STANDARD_ERROR)
-            .map(
-                number ->
-                    OutputFile.of("/dev/fd/" + number, OutputFile.Existing.REPLACE, List.of()));
+            .map(number ->
+                OutputFile.of("/dev/fd/" + number, OutputFile.Existing.REPLACE, List.of()));
     List<String> status = new ArrayList<>();
     int exit = ExitCode.LOCAL.code();
     try {

@@ -104,13 +104,12 @@ public final class SetupOptions {
     boolean isNamed = groups.contains(FormatGroup.OPENPGP) || groups.contains(FormatGroup.CMS);
     String name =
         publisher
-            .or(
-                () ->
-                    (isNamed ? questions : Questions.NONE)
-                        .ask(
-                            "Publisher's name, as your users will see it (or Enter for "
-                                + ring
-                                + "): "))
+            .or(() ->
+                (isNamed ? questions : Questions.NONE)
+                    .ask(
+                        "Publisher's name, as your users will see it (or Enter for "
+                            + ring
+                            + "): "))
             .orElse(ring);
     SetupBlock setup =
         new SetupBlock(
@@ -121,9 +120,8 @@ public final class SetupOptions {
 
   private Optional<SetupBlock.Ci> ci(Questions questions) throws InterruptedException {
     Optional<String> address =
-        repository.or(
-            () ->
-                questions.ask("URL of the repository that builds releases (or Enter for none): "));
+        repository.or(() ->
+            questions.ask("URL of the repository that builds releases (or Enter for none): "));
     if (address.isEmpty()) {
       if (id.isPresent() || system.isPresent() || issuer.isPresent() || client.isPresent()) {
         throw new CommandFailure(
@@ -141,10 +139,8 @@ public final class SetupOptions {
                     id,
                     issuer,
                     client
-                        .or(
-                            () ->
-                                questions.ask(
-                                    "URL from which its jobs download the client archive: "))
+                        .or(() ->
+                            questions.ask("URL from which its jobs download the client archive: "))
                         .orElse("")),
                 questions::ask));
   }

@@ -123,13 +123,11 @@ public final class AddAgentCommand implements Callable<Integer> {
       ApproverChanges changes = new ApproverChanges(ring).revoke(leaving);
       CardEnrolment cards =
           CardEnrolment.adding(noKey ? changes.withoutRights() : changes, files, post, until);
-      node.ifPresent(
-          host ->
-              updater.whenSigned(
-                  () ->
-                      Console.say(
-                          "next, where %s runs: countersign node configure %s --card FILE --pin-file FILE"
-                              .formatted(host, host))));
+      node.ifPresent(host ->
+          updater.whenSigned(() ->
+              Console.say(
+                  "next, where %s runs: countersign node configure %s --card FILE --pin-file FILE"
+                      .formatted(host, host))));
       return options.report(enrolment.enrol(updater, options, paths, cards));
     }
   }

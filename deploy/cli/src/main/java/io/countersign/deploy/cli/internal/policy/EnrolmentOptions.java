@@ -77,16 +77,15 @@ final class EnrolmentOptions {
       }
     }
     BufferedReader answers = WordsPrompt.answers(options.isNonInteractive());
-    updater.whenActive(
-        () -> {
-          if (outputs.isEmpty()) {
-            Console.say(
-                "for an X.509 certificate under the admin key, run 'countersign member certificate"
-                    + " NAME --output NAME.pem'");
-          } else {
-            MemberCertificates.issue(updater, outputs);
-          }
-        });
+    updater.whenActive(() -> {
+      if (outputs.isEmpty()) {
+        Console.say(
+            "for an X.509 certificate under the admin key, run 'countersign member certificate"
+                + " NAME --output NAME.pem'");
+      } else {
+        MemberCertificates.issue(updater, outputs);
+      }
+    });
     updater.laterSteps().neededOnlyIf(!outputs.isEmpty());
     return cards.apply(updater, file -> confirm(file, answers));
   }

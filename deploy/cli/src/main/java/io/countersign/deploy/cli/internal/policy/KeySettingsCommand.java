@@ -1,15 +1,15 @@
 package io.countersign.deploy.cli.internal.policy;
 
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.admin.internal.hosts.survey.LateLocks;
 import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.admin.internal.changes.policy.Names;
 import io.countersign.admin.internal.changes.policy.Overview;
 import io.countersign.admin.internal.changes.policy.PolicyChanges;
+import io.countersign.admin.internal.hosts.survey.LateLocks;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.UnlockOption;
+import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;

@@ -67,9 +67,8 @@ final class StatusSummary {
   private static <T> String grouped(
       Stream<T> all, Function<T, String> by, Function<T, String> name) {
     Map<String, Set<String>> groups = new LinkedHashMap<>();
-    all.forEach(
-        one ->
-            groups.computeIfAbsent(by.apply(one), k -> new LinkedHashSet<>()).add(name.apply(one)));
+    all.forEach(one ->
+        groups.computeIfAbsent(by.apply(one), k -> new LinkedHashSet<>()).add(name.apply(one)));
     return groups.entrySet().stream()
         .map(group -> group.getKey() + ": " + Wording.list(group.getValue()))
         .collect(Collectors.joining("; "));
@@ -166,10 +165,9 @@ final class StatusSummary {
   private static boolean isPaused(RingStatus found, String key) {
     return !key.equals(RingRecord.SWA)
         && found.pauses().stream()
-            .anyMatch(
-                one ->
-                    one.scope().equals(Pause.RING)
-                        || (one.scope().equals(Pause.KEY) && one.name().equals(key)));
+            .anyMatch(one ->
+                one.scope().equals(Pause.RING)
+                    || (one.scope().equals(Pause.KEY) && one.name().equals(key)));
   }
 
   private static String backups(RingStatus found) {
@@ -190,11 +188,10 @@ final class StatusSummary {
     String raised =
         grouped(
             status.devices().stream()
-                .flatMap(
-                    device ->
-                        device.alarms().stream()
-                            .filter(alarm -> !alarm.severity().equals("notice"))
-                            .map(alarm -> Map.entry(alarm.event(), device.name()))),
+                .flatMap(device ->
+                    device.alarms().stream()
+                        .filter(alarm -> !alarm.severity().equals("notice"))
+                        .map(alarm -> Map.entry(alarm.event(), device.name()))),
             Map.Entry::getKey,
             Map.Entry::getValue);
     return raised.isEmpty() ? List.of() : List.of(raised);

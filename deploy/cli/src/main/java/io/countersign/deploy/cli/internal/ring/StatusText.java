@@ -103,15 +103,14 @@ final class StatusText {
 
   private static List<String> parties(List<PartyState> all) {
     return all.stream()
-        .map(
-            party ->
-                "%s %s %s %s%s"
-                    .formatted(
-                        column(party, all, PartyState::name, 10),
-                        column(party, all, PartyState::role, 0),
-                        column(party, all, PartyState::state, 0),
-                        evidence(party),
-                        because(party.detail())))
+        .map(party ->
+            "%s %s %s %s%s"
+                .formatted(
+                    column(party, all, PartyState::name, 10),
+                    column(party, all, PartyState::role, 0),
+                    column(party, all, PartyState::state, 0),
+                    evidence(party),
+                    because(party.detail())))
         .toList();
   }
 
@@ -165,17 +164,14 @@ final class StatusText {
           .ifPresent(known -> lines.add("           " + approvals(known, ring)));
       margins.stream()
           .filter(margin -> margin.key().equals(key.name()))
-          .forEach(
-              margin ->
-                  lines.add(
-                      "           epoch %d, %s: %s"
-                          .formatted(margin.epoch(), margin(margin), margin.text())));
+          .forEach(margin ->
+              lines.add(
+                  "           epoch %d, %s: %s"
+                      .formatted(margin.epoch(), margin(margin), margin.text())));
       found.orders().stream()
           .filter(order -> order.key().equals(key.name()))
-          .forEach(
-              order ->
-                  lines.add(
-                      "           resharing (%s): %s".formatted(order.cause(), order.text())));
+          .forEach(order ->
+              lines.add("           resharing (%s): %s".formatted(order.cause(), order.text())));
     }
 
     return lines;
@@ -225,13 +221,12 @@ final class StatusText {
 
   private static String lockedOut(StatusView.DeviceView device) {
     return device.lockedOut().stream()
-        .map(
-            out ->
-                "  locks out %s for %s (lock-out %d)"
-                    .formatted(
-                        out.sender(),
-                        Durations.approximate(Duration.ofMillis(out.leftMillis())),
-                        out.times()))
+        .map(out ->
+            "  locks out %s for %s (lock-out %d)"
+                .formatted(
+                    out.sender(),
+                    Durations.approximate(Duration.ofMillis(out.leftMillis())),
+                    out.times()))
         .collect(Collectors.joining());
   }
 

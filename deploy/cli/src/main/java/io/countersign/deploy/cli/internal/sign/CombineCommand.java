@@ -91,15 +91,14 @@ public final class CombineCommand implements Callable<Integer> {
             .apartFromJson(options.json());
     Document document = EvidenceFiles.document(file);
     EvidenceReport found =
-        EvidenceFiles.checked(
-            () -> {
-              Subject signed = EvidenceFiles.subject(document);
-              EvidenceReport report =
-                  EvidenceCheck.reportUnder(
-                      given, pin.verify(given.records()), signed, Optional.empty());
-              EvidenceScope.requireOwnBytes(report.findings().request(), signed);
-              return report;
-            });
+        EvidenceFiles.checked(() -> {
+          Subject signed = EvidenceFiles.subject(document);
+          EvidenceReport report =
+              EvidenceCheck.reportUnder(
+                  given, pin.verify(given.records()), signed, Optional.empty());
+          EvidenceScope.requireOwnBytes(report.findings().request(), signed);
+          return report;
+        });
     target.write(found.findings().signature().octets());
     EvidenceText.lines(found).forEach(Console::say);
     EvidenceScope.doubt(found.findings().request(), document.content()).ifPresent(Console::say);

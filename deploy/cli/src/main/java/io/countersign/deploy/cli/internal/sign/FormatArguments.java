@@ -105,12 +105,11 @@ final class FormatArguments {
             binary,
             "bundle",
             bundle)
-        .forEach(
-            (flag, set) -> {
-              if (set) {
-                given.put(flag, "true");
-              }
-            });
+        .forEach((flag, set) -> {
+          if (set) {
+            given.put(flag, "true");
+          }
+        });
     if (format.isEmpty()) {
       if (certificate.isPresent() || !given.isEmpty()) {
         throw new CommandFailure(

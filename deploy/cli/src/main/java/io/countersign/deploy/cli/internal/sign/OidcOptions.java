@@ -81,10 +81,9 @@ public final class OidcOptions {
   }
 
   private Path connection() {
-    return connection.orElseThrow(
-        () ->
-            new CommandFailure(
-                ExitCode.LOCAL,
-                "--oidc-token-file needs --connection FILE, from 'countersign member connection'"));
+    return connection.orElseThrow(() ->
+        new CommandFailure(
+            ExitCode.LOCAL,
+            "--oidc-token-file needs --connection FILE, from 'countersign member connection'"));
   }
 }

@@ -136,11 +136,10 @@ final class PublicKeyCommand implements Callable<Integer> {
     Octets known =
         new KeyCertificates(session.access())
             .get(session.signingKey(name).name())
-            .orElseThrow(
-                () ->
-                    new CommandFailure(
-                        ExitCode.LOCAL,
-                        "an OpenPGP key needs a name: add --user-id 'Example <release@example.org>', or give its published certificate to 'countersign key openpgp set'"));
+            .orElseThrow(() ->
+                new CommandFailure(
+                    ExitCode.LOCAL,
+                    "an OpenPGP key needs a name: add --user-id 'Example <release@example.org>', or give its published certificate to 'countersign key openpgp set'"));
     result.put(
         "fingerprint", KeyCertificates.placeOf(session.access().key(name), known).fingerprint());
     RpmKeyFile rpm = new RpmKeyFile(OpenPgpCertificate.readAll(known.toByteArray()).get(0));

@@ -113,14 +113,13 @@ public final class Confirmation {
    * only a person who reads the output, and lets a script go ahead.
    */
   public Listener advisory(boolean nonInteractive) {
-    return printing(
-        consequences -> {
-          if (insists) {
-            return agrees(consequences, nonInteractive);
-          }
-          consequences.forEach(Console::say);
-          return yes || nonInteractive || console.get().map(Confirmation::continues).orElse(true);
-        });
+    return printing(consequences -> {
+      if (insists) {
+        return agrees(consequences, nonInteractive);
+      }
+      consequences.forEach(Console::say);
+      return yes || nonInteractive || console.get().map(Confirmation::continues).orElse(true);
+    });
   }
 
   /** Makes {@link #advisory} listeners ask as {@link #require} does, because nobody else will. */
@@ -135,11 +134,9 @@ public final class Confirmation {
     }
     Terminal terminal =
         terminal(nonInteractive)
-            .orElseThrow(
-                () ->
-                    new CommandFailure(
-                        ExitCode.LOCAL,
-                        "nothing was changed: " + unasked(nonInteractive, "go ahead")));
+            .orElseThrow(() ->
+                new CommandFailure(
+                    ExitCode.LOCAL, "nothing was changed: " + unasked(nonInteractive, "go ahead")));
     terminal.repeat(consequences);
     return continues(terminal);
   }

@@ -78,14 +78,13 @@ public final class Console {
   private static String replaced(String text, IntFunction<String> substitute) {
     StringBuilder clean = new StringBuilder(text.length());
     text.codePoints()
-        .forEach(
-            point -> {
-              if (point != '\n' && point != '\t' && Name.isControl(point)) {
-                clean.append(substitute.apply(point));
-              } else {
-                clean.appendCodePoint(point);
-              }
-            });
+        .forEach(point -> {
+          if (point != '\n' && point != '\t' && Name.isControl(point)) {
+            clean.append(substitute.apply(point));
+          } else {
+            clean.appendCodePoint(point);
+          }
+        });
     return clean.toString();
   }
 

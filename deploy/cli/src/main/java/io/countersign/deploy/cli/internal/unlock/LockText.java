@@ -28,14 +28,12 @@ public final class LockText {
     List<LocksView.Share> shares =
         locks.shares().stream().filter(share -> share.key().equals(key)).toList();
     Map<String, List<String>> byState = new TreeMap<>();
-    shares.forEach(
-        share ->
-            byState.computeIfAbsent(state(share), same -> new ArrayList<>()).add(share.device()));
+    shares.forEach(share ->
+        byState.computeIfAbsent(state(share), same -> new ArrayList<>()).add(share.device()));
     String mode = ring.policy().custody().unlock(key);
     StringBuilder line = new StringBuilder("key %s, unlock %s".formatted(key, mode));
-    byState.forEach(
-        (state, devices) ->
-            line.append("; ").append(state).append(": ").append(String.join(", ", devices)));
+    byState.forEach((state, devices) ->
+        line.append("; ").append(state).append(": ").append(String.join(", ", devices)));
     if (!mode.equals(Custody.Storage.REQUEST)) {
       shares.stream()
           .filter(share -> share.state().equals(LockState.LOCKED))

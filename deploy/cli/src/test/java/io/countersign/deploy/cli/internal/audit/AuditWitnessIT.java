@@ -136,12 +136,11 @@ class AuditWitnessIT {
 
     assertThat(finding.contradictions().shown())
         .singleElement()
-        .satisfies(
-            missing -> {
-              assertThat(missing.kind()).isEqualTo(Kind.TRUNCATED);
-              assertThat(missing.n()).isEqualTo(8);
-              assertThat(missing.witness()).isEqualTo("agents-2");
-            });
+        .satisfies(missing -> {
+          assertThat(missing.kind()).isEqualTo(Kind.TRUNCATED);
+          assertThat(missing.n()).isEqualTo(8);
+          assertThat(missing.witness()).isEqualTo("agents-2");
+        });
     assertThat(report(finding).lines().toString())
         .contains("NOT what the node wrote")
         .contains("truncated or rolled back: record 8");
@@ -169,9 +168,8 @@ class AuditWitnessIT {
     witness(unaware, "device-2");
     List<HeadStatement> lost = HeadWitness.statements(last(witness));
     try (NodeLog open = NodeLog.open(older, owner(NODE), Clock.systemUTC(), r -> {})) {
-      assertThatThrownBy(
-              () ->
-                  OwnHead.require("coordinator", lost, RING.ring().party(NODE).orElseThrow(), open))
+      assertThatThrownBy(() ->
+              OwnHead.require("coordinator", lost, RING.ring().party(NODE).orElseThrow(), open))
           .isInstanceOf(OwnHead.RolledBack.class);
     }
     assertThat(run(older, "--witness", unaware.toString())).isEqualTo(6);

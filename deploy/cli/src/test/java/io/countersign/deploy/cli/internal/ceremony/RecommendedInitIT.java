@@ -64,12 +64,11 @@ class RecommendedInitIT {
     AccessPolicy policy = PlanAccess.of(plan).policy();
     return plan.keys().stream()
         .skip(1)
-        .map(
-            key -> {
-              assertThat(FileLimits.of(policy.limits(key.name())).orElseThrow().compare())
-                  .isEqualTo(FileLimits.Compare.ALWAYS);
-              return key.name() + " " + key.bits();
-            })
+        .map(key -> {
+          assertThat(FileLimits.of(policy.limits(key.name())).orElseThrow().compare())
+              .isEqualTo(FileLimits.Compare.ALWAYS);
+          return key.name() + " " + key.bits();
+        })
         .toList();
   }
 

@@ -3,7 +3,6 @@ package io.countersign.deploy.cli.internal.inbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.ApprovalSheet;
@@ -32,6 +31,7 @@ import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.deploy.tls.UnjudgedTls;
 import io.countersign.protocol.evidence.AccessPolicy;
@@ -106,11 +106,10 @@ class OwnConnectionIT {
     List<String> keys = List.of(RingRecord.SWA, TestRing.MAIN);
     DEVICES.forEach(
         d -> change.put(new RingRecord.AgentEntry("ada", d, "", key, end, false, keys)));
-    change.policy(
-        policy ->
-            policy
-                .with(new AccessPolicy.Person("ada", "", "", enrolment.jws()))
-                .with(new AccessPolicy.Key(TestRing.MAIN, Map.of(), false, false, true, false)));
+    change.policy(policy ->
+        policy
+            .with(new AccessPolicy.Person("ada", "", "", enrolment.jws()))
+            .with(new AccessPolicy.Key(TestRing.MAIN, Map.of(), false, false, true, false)));
     handOver = PEOPLE.take(first, change);
   }
 
@@ -286,7 +285,8 @@ class OwnConnectionIT {
   void survivesARenewedCertificateWithAStaleCacheOrNone() throws Exception {
     assertThat(synchronize(file(server), "stale").sequence()).isEqualTo(1);
     TlsIdentity renewed =
-        SelfSigned.identity(TestRing.COORDINATOR, Instant.now().minusSeconds(60), Duration.ofDays(9));
+        SelfSigned.identity(
+            TestRing.COORDINATOR, Instant.now().minusSeconds(60), Duration.ofDays(9));
     ConnectionFile old = file(server);
     String renewal =
         PEOPLE.take(

@@ -167,11 +167,10 @@ class VerifyFormsIT {
             "ssh-keygen -i",
             "-----BEGIN PKCS7-----",
             "PKCS#7")
-        .forEach(
-            (content, form) ->
-                assertThatThrownBy(() -> PublicKeyFile.read(file("key", bytes(content))))
-                    .hasMessageContaining(form)
-                    .hasMessageNotContaining("damaged"));
+        .forEach((content, form) ->
+            assertThatThrownBy(() -> PublicKeyFile.read(file("key", bytes(content))))
+                .hasMessageContaining(form)
+                .hasMessageNotContaining("damaged"));
   }
 
   @Test
@@ -276,14 +275,11 @@ class VerifyFormsIT {
     Map<Path, Integer> exits =
         Map.of(file("good", DOCUMENT), 0, file("bad", CHANGED), 10, folder.resolve("missing"), 1);
 
-    exits.forEach(
-        (document, exit) -> {
-          String[] words = {"verify", document.toString(), made, "--public-key", pem};
-          assertThat(VerifyLine.is(words)).isTrue();
-          assertThat(VerifyLine.run(words))
-              .isEqualTo(exit)
-              .isEqualTo(CountersignCommand.run(words));
-        });
+    exits.forEach((document, exit) -> {
+      String[] words = {"verify", document.toString(), made, "--public-key", pem};
+      assertThat(VerifyLine.is(words)).isTrue();
+      assertThat(VerifyLine.run(words)).isEqualTo(exit).isEqualTo(CountersignCommand.run(words));
+    });
     assertThat(VerifyLine.is("verify", "--help", made, "--public-key", pem)).isFalse();
     assertThat(VerifyLine.is("verify", "file", "--format=json", "--public-key", pem)).isFalse();
     assertThat(VerifyLine.is("verify", "file", made, "--evidence", pem)).isFalse();

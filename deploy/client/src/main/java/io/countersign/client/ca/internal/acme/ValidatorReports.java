@@ -101,9 +101,8 @@ public record ValidatorReports(List<Report> reports) {
                     terms.devicesServedBy(agreeing().keySet()).size(),
                     terms.key().n(),
                     terms.key().record().threshold()));
-    byCause.forEach(
-        (cause, nodes) ->
-            text.append("; ").append(String.join(", ", nodes)).append(": ").append(cause));
+    byCause.forEach((cause, nodes) ->
+        text.append("; ").append(String.join(", ", nodes)).append(": ").append(cause));
     if (!terms.suffice(terms.validators())) {
       text.append(
           "; too few devices have a quorum of machine approvers for the key: see docs/sign/acme.md");

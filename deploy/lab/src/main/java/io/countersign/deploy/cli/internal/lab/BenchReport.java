@@ -75,10 +75,9 @@ final class BenchReport {
     } else {
       BenchRows.lines(rows).forEach(Console::print);
       String whose = packaged ? "the package's" : "a local ring's";
-      javaOptions.forEach(
-          (role, options) ->
-              Console.print(
-                  "Java options (" + whose + "), " + role + ": " + String.join(" ", options)));
+      javaOptions.forEach((role, options) ->
+          Console.print(
+              "Java options (" + whose + "), " + role + ": " + String.join(" ", options)));
       failures.forEach(failure -> Console.print("not measured: " + failure));
     }
     return (failures.isEmpty() ? ExitCode.DONE : ExitCode.REMOTE).code();

@@ -173,11 +173,10 @@ final class DrillChaosCommand implements Callable<Integer> {
     }
     kinds.stream()
         .filter(kind -> !Settings.KINDS.contains(kind))
-        .forEach(
-            kind -> {
-              throw new CommandFailure(
-                  ExitCode.LOCAL, "--faults are " + Settings.KINDS + ", got '" + kind + "'");
-            });
+        .forEach(kind -> {
+          throw new CommandFailure(
+              ExitCode.LOCAL, "--faults are " + Settings.KINDS + ", got '" + kind + "'");
+        });
     Optional<String> shared = isApart() ? Optional.empty() : whyShared();
     if (shared.isPresent()) {
       Console.say("all nodes are on loopback: " + shared.get());
@@ -248,11 +247,10 @@ final class DrillChaosCommand implements Callable<Integer> {
       return Optional.of("--loopback");
     }
     return Settings.missing()
-        .or(
-            () ->
-                "root".equals(System.getProperty("user.name"))
-                    ? Optional.empty()
-                    : Optional.of("only root can create network namespaces and disks"));
+        .or(() ->
+            "root".equals(System.getProperty("user.name"))
+                ? Optional.empty()
+                : Optional.of("only root can create network namespaces and disks"));
   }
 
   /** Runs this command again in new network and mount namespaces, which vanish when it exits. */

@@ -130,15 +130,14 @@ final class DrillHeartbeatCommand implements Callable<Integer> {
           Arrays.stream(Kind.values())
               .filter(k -> k.label().equals(label.strip()))
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      new CommandFailure(
-                          ExitCode.LOCAL,
-                          "--kinds are "
-                              + Arrays.stream(Kind.values()).map(Kind::label).toList()
-                              + ", got '"
-                              + label
-                              + "'"));
+              .orElseThrow(() ->
+                  new CommandFailure(
+                      ExitCode.LOCAL,
+                      "--kinds are "
+                          + Arrays.stream(Kind.values()).map(Kind::label).toList()
+                          + ", got '"
+                          + label
+                          + "'"));
       if (chosen.contains(kind)) {
         continue;
       }

@@ -36,32 +36,30 @@ final class DrillText {
               + report.disarmsBefore());
     }
     Optional.ofNullable(report.loss())
-        .ifPresent(
-            loss ->
-                lines.add(
-                    String.format(
-                        Locale.ROOT,
-                        "packet loss: %d false disarms in %.1f minutes of devices (%d for %.0f s,"
-                            + " default settings), %d of %d datagrams lost, longest silence %d ms",
-                        loss.falseDisarms(),
-                        loss.deviceMinutes(),
-                        loss.devices(),
-                        loss.seconds(),
-                        loss.lost(),
-                        loss.datagrams(),
-                        loss.longestSilenceMillis())));
+        .ifPresent(loss ->
+            lines.add(
+                String.format(
+                    Locale.ROOT,
+                    "packet loss: %d false disarms in %.1f minutes of devices (%d for %.0f s,"
+                        + " default settings), %d of %d datagrams lost, longest silence %d ms",
+                    loss.falseDisarms(),
+                    loss.deviceMinutes(),
+                    loss.devices(),
+                    loss.seconds(),
+                    loss.lost(),
+                    loss.datagrams(),
+                    loss.longestSilenceMillis())));
     Optional.ofNullable(report.cost())
-        .ifPresent(
-            cost ->
-                lines.add(
-                    String.format(
-                        Locale.ROOT,
-                        "cost of guarding: %.2f %% of a core (idle, %.0f s: guarded %.0f ms,"
-                            + " without guard %.0f ms)",
-                        cost.percentOfCore(),
-                        cost.seconds(),
-                        cost.guardedMillis(),
-                        cost.unguardedMillis())));
+        .ifPresent(cost ->
+            lines.add(
+                String.format(
+                    Locale.ROOT,
+                    "cost of guarding: %.2f %% of a core (idle, %.0f s: guarded %.0f ms,"
+                        + " without guard %.0f ms)",
+                    cost.percentOfCore(),
+                    cost.seconds(),
+                    cost.guardedMillis(),
+                    cost.unguardedMillis())));
     report.notes().forEach(note -> lines.add("note: " + note));
     report.failures().forEach(failure -> lines.add("FAILED: " + failure));
     lines.add(report.isGood() ? "all as promised" : "not as promised");

@@ -113,17 +113,15 @@ record FrostMeasurements(SecretArithmetic engine) {
       throws IOException, InterruptedException {
     Ring.KeySet key =
         session.ring().keys().stream()
-            .filter(
-                one ->
-                    !one.deleted()
-                        && KeyType.of(one) == KeyType.ED25519
-                        && one.record().signsAnything())
+            .filter(one ->
+                !one.deleted()
+                    && KeyType.of(one) == KeyType.ED25519
+                    && one.record().signsAnything())
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new CommandFailure(
-                        ExitCode.LOCAL,
-                        "the ring has no Ed25519 key: run 'countersign key add ed --type ed25519'"));
+            .orElseThrow(() ->
+                new CommandFailure(
+                    ExitCode.LOCAL,
+                    "the ring has no Ed25519 key: run 'countersign key add ed --type ed25519'"));
     try (Orders orders = new Orders(folder, session.ring(), key, session.requests())) {
       RingBench bench =
           new RingBench(folder, session.ring(), key, session.api(), orders, engine, Console::say);

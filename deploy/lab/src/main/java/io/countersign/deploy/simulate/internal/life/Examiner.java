@@ -68,10 +68,9 @@ final class Examiner {
     return cast.requester()
         .status()
         .flatMap(status -> locks.map(known -> new Facts.Reports(status, known, orders, promised)))
-        .map(
-            reports ->
-                new Facts(cast.machines().ring(), world.now(), Optional.of(reports), List.of())
-                    .with(cast.copies().receipts()));
+        .map(reports ->
+            new Facts(cast.machines().ring(), world.now(), Optional.of(reports), List.of())
+                .with(cast.copies().receipts()));
   }
 
   private void note(Finding finding) {
@@ -125,19 +124,17 @@ final class Examiner {
         .filter(finding -> finding.subject().equals(RENEWAL) && !finding.state().isFault())
         .flatMap(finding -> devicesIn(finding, truth))
         .filter(truth::hasEarlierLock)
-        .forEach(
-            device ->
-                errors.add(
-                    "the renewal of "
-                        + device
-                        + " is said to need only time, and waits for an unlock"));
+        .forEach(device ->
+            errors.add(
+                "the renewal of "
+                    + device
+                    + " is said to need only time, and waits for an unlock"));
     if (assessment.findings().isEmpty()) {
       truth.renewing().stream()
           .filter(device -> truth.withoutBackup().contains(device))
-          .forEach(
-              device ->
-                  errors.add(
-                      "the renewed file of " + device + " does not restore, and nothing says so"));
+          .forEach(device ->
+              errors.add(
+                  "the renewed file of " + device + " does not restore, and nothing says so"));
     }
     return errors;
   }

@@ -135,11 +135,9 @@ record Founding(
       SimulatedCard card = new SimulatedCard(name, FOUNDERS.indexOf(name));
       Enrolment enrolment = card.enrolment(name.equals(HELD), now);
       policy = card.enrolledIn(policy, enrolment);
-      devices.forEach(
-          device ->
-              agents.add(
-                  new RingRecord.AgentEntry(
-                      name, device, "", enrolment.userKey(), end, false, KEYS)));
+      devices.forEach(device ->
+          agents.add(
+              new RingRecord.AgentEntry(name, device, "", enrolment.userKey(), end, false, KEYS)));
     }
     RingRecord first =
         new RingRecord(

@@ -266,17 +266,15 @@ final class HostileCoordinator implements Network.Interceptor {
               world.now(),
               VALIDITY);
       sign(new Errand(request, commit), List.of(), devices)
-          .ifPresent(
-              signature ->
-                  signed.put(
-                      compact(commit, signature),
-                      List.copyOf(devices.subList(0, ring.swa().record().threshold()))));
+          .ifPresent(signature ->
+              signed.put(
+                  compact(commit, signature),
+                  List.copyOf(devices.subList(0, ring.swa().record().threshold()))));
       Collections.reverse(devices);
     }
     if (signed.size() > 1 || random.nextBoolean()) {
-      signed.forEach(
-          (record, signers) ->
-              signers.forEach(device -> ask(device, new DeviceProtocol.NextRecord(record))));
+      signed.forEach((record, signers) ->
+          signers.forEach(device -> ask(device, new DeviceProtocol.NextRecord(record))));
     }
   }
 

@@ -65,9 +65,8 @@ final class Keeping {
             "locks the admin key and lists renewing backups",
             ring ->
                 Commands.listing(ring, backups(ring, Founding.FOUNDERS))
-                    .custody(
-                        custody ->
-                            custody.withUnlock(RingRecord.SWA, RecommendedRing.ADMIN_UNLOCK)));
+                    .custody(custody ->
+                        custody.withUnlock(RingRecord.SWA, RecommendedRing.ADMIN_UNLOCK)));
     calls.runFor(REPORTED);
     machines.alive().forEach(cast.renewals()::follow);
     return signed;
@@ -108,11 +107,10 @@ final class Keeping {
         "schedules a refresh",
         ring ->
             RingChange.of(ring)
-                .custody(
-                    custody ->
-                        custody.with(
-                            new Custody.Storage(
-                                Client.KEY, custody.unlock(Client.KEY), SCHEDULE.toSeconds()))));
+                .custody(custody ->
+                    custody.with(
+                        new Custody.Storage(
+                            Client.KEY, custody.unlock(Client.KEY), SCHEDULE.toSeconds()))));
     calls.sleepUntil(world.now().plus(SCHEDULE));
   }
 
@@ -181,9 +179,8 @@ final class Keeping {
           leaving.forEach(change::leave);
           List<Custody.Holder> holders =
               devices.stream()
-                  .map(
-                      device ->
-                          new Custody.Holder(device, Founding.QUORUM, cast.people().approvers()))
+                  .map(device ->
+                      new Custody.Holder(device, Founding.QUORUM, cast.people().approvers()))
                   .toList();
           Founding.KEYS.forEach(key -> change.reshare(key, devices.size() / 2 + 1, holders));
           return change;
@@ -233,12 +230,11 @@ final class Keeping {
             ring -> {
               listed.clear();
               listed.addAll(backups(ring, custodians));
-              listed.removeIf(
-                  copy ->
-                      !DiskCopies.matches(
-                          ring,
-                          CopyEntries.sealedAt(ring, copy),
-                          new StoredShares(machines.folder(copy.party()).files())));
+              listed.removeIf(copy ->
+                  !DiskCopies.matches(
+                      ring,
+                      CopyEntries.sealedAt(ring, copy),
+                      new StoredShares(machines.folder(copy.party()).files())));
               return Commands.listing(ring, listed);
             });
     if (signed && !isProtected) {

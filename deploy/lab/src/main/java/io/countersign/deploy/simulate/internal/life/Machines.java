@@ -71,12 +71,11 @@ final class Machines implements AutoCloseable {
   private void watch(Node node) {
     node.takeRecords();
     node.disk()
-        .watch(
-            (step, content) -> {
-              if (step == SimulatedDisk.Step.AFTER_RECORD) {
-                kept(node, content);
-              }
-            });
+        .watch((step, content) -> {
+          if (step == SimulatedDisk.Step.AFTER_RECORD) {
+            kept(node, content);
+          }
+        });
   }
 
   private void kept(Node node, String record) {

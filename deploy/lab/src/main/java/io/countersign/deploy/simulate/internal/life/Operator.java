@@ -100,10 +100,9 @@ final class Operator {
   private boolean needs(Finding finding, Step planned, List<String> dead) {
     return finding.cure().stream()
         .filter(step -> step.line().equals(planned.line()) && step.node().equals(planned.node()))
-        .anyMatch(
-            step ->
-                Stream.of(step.condition().split(", and "))
-                    .allMatch(one -> holds(one, Examiner.named(finding), dead)));
+        .anyMatch(step ->
+            Stream.of(step.condition().split(", and "))
+                .allMatch(one -> holds(one, Examiner.named(finding), dead)));
   }
 
   private boolean holds(String condition, String subject, List<String> dead) {

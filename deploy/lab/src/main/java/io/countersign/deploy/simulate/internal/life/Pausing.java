@@ -132,10 +132,9 @@ final class Pausing {
   /** Returns the state of each pause that has not ended. */
   List<String> left() {
     return inForce().stream()
-        .map(
-            view ->
-                "%s, resumed by %s, unconfirmed by %s"
-                    .formatted(view.state(), view.resumedBy(), view.missing()))
+        .map(view ->
+            "%s, resumed by %s, unconfirmed by %s"
+                .formatted(view.state(), view.resumedBy(), view.missing()))
         .toList();
   }
 

@@ -165,13 +165,12 @@ final class People {
     Revocation revocation =
         Revocation.of(DelegationCertificate.read(delegate.certificate()), world.now());
     card(delegate.principal())
-        .ifPresent(
-            card ->
-                register(
-                    card.name(),
-                    true,
-                    revocation.sign(card.serial(), card::sign),
-                    "ends the delegation to " + delegate.person()));
+        .ifPresent(card ->
+            register(
+                card.name(),
+                true,
+                revocation.sign(card.serial(), card::sign),
+                "ends the delegation to " + delegate.person()));
   }
 
   private boolean register(String principal, boolean revokes, String evidence, String does) {
@@ -189,18 +188,16 @@ final class People {
   Optional<RequestView> approve(Errand errand, Actor actor) {
     boolean inPerson = actor.principal().equals(actor.person());
     if (!(calls
-            .<Reply>call(
-                to ->
-                    new CoordinatorCommand.ShowChains(errand.id(), actor.principal(), inPerson, to))
+            .<Reply>call(to ->
+                new CoordinatorCommand.ShowChains(errand.id(), actor.principal(), inPerson, to))
             .orElse(null)
         instanceof CoordinatorCommand.Chains wanted)) {
       return Optional.empty();
     }
     boolean counts =
         wanted.byDevice().values().stream()
-            .allMatch(
-                all ->
-                    all.stream().map(SignedApproval::agentOf).anyMatch(actor.principal()::equals));
+            .allMatch(all ->
+                all.stream().map(SignedApproval::agentOf).anyMatch(actor.principal()::equals));
     if (counts && wanted.offers().values().stream().allMatch(String::isEmpty)) {
       return Optional.empty();
     }
@@ -209,10 +206,9 @@ final class People {
       return Optional.empty();
     }
     Optional<Reply> reply =
-        calls.call(
-            to ->
-                new CoordinatorCommand.Decide(
-                    errand.id(), actor.principal(), Approval.TYPE, String.join(" ", words), to));
+        calls.call(to ->
+            new CoordinatorCommand.Decide(
+                errand.id(), actor.principal(), Approval.TYPE, String.join(" ", words), to));
     world.trace().say(actor.toString(), "approves " + errand.name() + ": " + shown(reply));
     return reply.filter(Found.class::isInstance).map(found -> ((Found) found).view());
   }
@@ -333,11 +329,10 @@ final class People {
 
   private static String shown(Optional<Reply> reply) {
     return reply
-        .map(
-            one ->
-                one instanceof CoordinatorCommand.NotTaken not
-                    ? not.why().check()
-                    : one.getClass().getSimpleName())
+        .map(one ->
+            one instanceof CoordinatorCommand.NotTaken not
+                ? not.why().check()
+                : one.getClass().getSimpleName())
         .orElse("no answer");
   }
 }

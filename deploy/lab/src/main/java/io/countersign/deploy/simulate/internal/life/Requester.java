@@ -156,18 +156,14 @@ final class Requester {
 
   private boolean isSigned(Errand errand, Optional<Found> end) {
     Optional<Octets> signature = end.flatMap(Found::signature).map(released -> released.octets());
-    signature.ifPresent(
-        octets -> {
-          signatures.put(errand, octets);
-          PublicKey first = world.known().ring().key(errand.key()).orElseThrow().verificationKey();
-          if (!JavaVerifier.verifies(
-              first,
-              errand.signed().request().algorithm(),
-              errand.content().toByteArray(),
-              octets)) {
-            world.trace().broken("I4", errand.name(), "got a signature that does not verify");
-          }
-        });
+    signature.ifPresent(octets -> {
+      signatures.put(errand, octets);
+      PublicKey first = world.known().ring().key(errand.key()).orElseThrow().verificationKey();
+      if (!JavaVerifier.verifies(
+          first, errand.signed().request().algorithm(), errand.content().toByteArray(), octets)) {
+        world.trace().broken("I4", errand.name(), "got a signature that does not verify");
+      }
+    });
     return signature.isPresent();
   }
 
@@ -382,9 +378,8 @@ final class Requester {
     if (careful) {
       List<LocksView.Share> locks = locks(errand.key());
       actors.sort(
-          Comparator.comparingLong(
-              actor ->
-                  locks.stream().filter(one -> !one.agents().contains(actor.principal())).count()));
+          Comparator.comparingLong(actor ->
+              locks.stream().filter(one -> !one.agents().contains(actor.principal())).count()));
     }
     for (People.Actor actor : actors) {
       beforeEachPerson.run();

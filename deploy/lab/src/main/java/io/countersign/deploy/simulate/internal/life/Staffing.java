@@ -170,19 +170,16 @@ final class Staffing {
                   RingChange change =
                       RingChange.of(ring).policy(policy -> card.enrolledIn(policy, enrolment));
                   ring.registrations(name)
-                      .forEach(
-                          at ->
-                              change.put(
-                                  new RingRecord.AgentEntry(
-                                      name,
-                                      at.device(),
-                                      "",
-                                      enrolment.userKey(),
-                                      cardEnd(),
-                                      at.revoked(),
-                                      Founding.KEYS.stream()
-                                          .filter(at.keys()::contains)
-                                          .toList())));
+                      .forEach(at ->
+                          change.put(
+                              new RingRecord.AgentEntry(
+                                  name,
+                                  at.device(),
+                                  "",
+                                  enrolment.userKey(),
+                                  cardEnd(),
+                                  at.revoked(),
+                                  Founding.KEYS.stream().filter(at.keys()::contains).toList())));
                   return change;
                 }));
   }

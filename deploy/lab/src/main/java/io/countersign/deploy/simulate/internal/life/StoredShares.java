@@ -25,12 +25,11 @@ final class StoredShares {
 
   StoredShares(Map<String, Octets> files) {
     plain = files.keySet();
-    files.forEach(
-        (name, content) -> {
-          if (name.endsWith(LOCK)) {
-            read(name.replace(LOCK, ""), content);
-          }
-        });
+    files.forEach((name, content) -> {
+      if (name.endsWith(LOCK)) {
+        read(name.replace(LOCK, ""), content);
+      }
+    });
   }
 
   private void read(String key, Octets content) {

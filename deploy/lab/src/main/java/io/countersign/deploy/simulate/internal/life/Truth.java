@@ -140,19 +140,16 @@ final class Truth {
     List<String> approvers =
         people.approvers().stream()
             .filter(this::isValid)
-            .filter(
-                name ->
-                    ring.agent(name, device)
-                        .filter(agent -> !agent.revoked() && agent.keys().contains(key.name()))
-                        .isPresent())
+            .filter(name ->
+                ring.agent(name, device)
+                    .filter(agent -> !agent.revoked() && agent.keys().contains(key.name()))
+                    .isPresent())
             .toList();
     Optional<Keepers> lock = disk(device).flatMap(shares -> shares.lock(key));
     return together(approvers) >= Founding.QUORUM
         && lock.stream()
-            .allMatch(
-                one ->
-                    together(inHand(one).stream().filter(approvers::contains).toList())
-                        >= one.need());
+            .allMatch(one ->
+                together(inHand(one).stream().filter(approvers::contains).toList()) >= one.need());
   }
 
   private boolean isValid(String name) {
@@ -186,17 +183,13 @@ final class Truth {
   /** Returns true if a device's lock is for other cards than those in force. */
   boolean hasEarlierLock(String device) {
     return ring.keysOf(device).stream()
-        .anyMatch(
-            key ->
-                disk(device)
-                    .flatMap(shares -> shares.lock(key))
-                    .filter(
-                        lock ->
-                            !CopyEntries.lock(key.name(), lock)
-                                .equals(
-                                    CopyEntries.lock(
-                                        key.name(), Keepers.of(ring, key.name(), device))))
-                    .isPresent());
+        .anyMatch(key ->
+            disk(device)
+                .flatMap(shares -> shares.lock(key))
+                .filter(lock ->
+                    !CopyEntries.lock(key.name(), lock)
+                        .equals(CopyEntries.lock(key.name(), Keepers.of(ring, key.name(), device))))
+                .isPresent());
   }
 
   boolean hasLostLock(Ring.KeySet key, String device) {
@@ -227,11 +220,9 @@ final class Truth {
   List<String> withoutBackup() {
     return devices().stream()
         .filter(device -> !ring.keysOf(device).isEmpty())
-        .filter(
-            device ->
-                !ring.policy().custody().copiesOf(device).isEmpty()
-                    || (!ring.policy().custody().copies().isEmpty()
-                        && !copies.isOfFirstRecord(device)))
+        .filter(device ->
+            !ring.policy().custody().copiesOf(device).isEmpty()
+                || (!ring.policy().custody().copies().isEmpty() && !copies.isOfFirstRecord(device)))
         .filter(device -> !hasBackup(device))
         .toList();
   }
@@ -243,9 +234,8 @@ final class Truth {
   /** Returns the devices that have a share and a renewing backup. */
   List<String> renewing() {
     return devices().stream()
-        .filter(
-            device ->
-                !ring.keysOf(device).isEmpty() && RenewingBackups.of(ring, device).isPresent())
+        .filter(device ->
+            !ring.keysOf(device).isEmpty() && RenewingBackups.of(ring, device).isPresent())
         .toList();
   }
 
@@ -258,10 +248,8 @@ final class Truth {
     return RenewingBackups.of(ring, device).isPresent()
         && copies
             .renewed(device)
-            .filter(
-                file ->
-                    file.ring().sequence() == ring.sequence()
-                        && file.sealed().getEpochSecond() > due)
+            .filter(file ->
+                file.ring().sequence() == ring.sequence() && file.sealed().getEpochSecond() > due)
             .isEmpty();
   }
 
@@ -269,11 +257,10 @@ final class Truth {
   List<String> exposed() {
     return devices().stream()
         .filter(this::runs)
-        .filter(
-            device ->
-                ring.keysOf(device).stream()
-                    .filter(key -> ring.policy().custody().isLocked(key.name()))
-                    .anyMatch(key -> !lacksShare(key, device) && !hasLock(key, device)))
+        .filter(device ->
+            ring.keysOf(device).stream()
+                .filter(key -> ring.policy().custody().isLocked(key.name()))
+                .anyMatch(key -> !lacksShare(key, device) && !hasLock(key, device)))
         .toList();
   }
 

@@ -94,11 +94,10 @@ public final class Approvers {
   public List<String> undecided(Matter matter) {
     Roster roster = membership.roster();
     return roster.names().stream()
-        .filter(
-            name ->
-                roster.member(name).devices().stream()
-                    .flatMap(device -> counted(matter, device).stream())
-                    .noneMatch(one -> one.person().equals(name)))
+        .filter(name ->
+            roster.member(name).devices().stream()
+                .flatMap(device -> counted(matter, device).stream())
+                .noneMatch(one -> one.person().equals(name)))
         .toList();
   }
 
@@ -281,23 +280,20 @@ public final class Approvers {
     int incarnation = coordinator.incarnation();
     coordinator
         .api()
-        .ifPresent(
-            api -> {
-              ActorRef<T> line =
-                  world
-                      .actors()
-                      .systemActorOf(
-                          Behaviors.<T>receiveMessage(
-                              reply -> {
-                                if (incarnation == coordinator.incarnation()
-                                    && coordinator.isUp()) {
-                                  answer.accept(reply);
-                                }
-                                return Behaviors.stopped();
-                              }),
-                          "question-" + ++questions,
-                          Props.empty());
-              api.tell(command.apply(line));
-            });
+        .ifPresent(api -> {
+          ActorRef<T> line =
+              world
+                  .actors()
+                  .systemActorOf(
+                      Behaviors.<T>receiveMessage(reply -> {
+                        if (incarnation == coordinator.incarnation() && coordinator.isUp()) {
+                          answer.accept(reply);
+                        }
+                        return Behaviors.stopped();
+                      }),
+                      "question-" + ++questions,
+                      Props.empty());
+          api.tell(command.apply(line));
+        });
   }
 }

@@ -134,11 +134,8 @@ public final class ReplayingCoordinator implements Network.Interceptor, AutoClos
     if (to.equals(NAME) && message instanceof DeviceProtocol.Voted m) {
       hoards.stream()
           .filter(hoard -> hoard.header().equals(m.header()))
-          .forEach(
-              hoard ->
-                  hoard
-                      .votes()
-                      .put(m.device(), new DeviceProtocol.Vote(m.device(), m.signature())));
+          .forEach(hoard ->
+              hoard.votes().put(m.device(), new DeviceProtocol.Vote(m.device(), m.signature())));
     }
     return false;
   }

@@ -63,11 +63,9 @@ public final class Threadless {
       Timeline timeline, JournalStore journal, Optional<Path> caFolder) {
     Config config =
         caFolder
-            .map(
-                folder ->
-                    CONFIG.withValue(
-                        "countersign.journal.dir",
-                        ConfigValueFactory.fromAnyRef(folder.toString())))
+            .map(folder ->
+                CONFIG.withValue(
+                    "countersign.journal.dir", ConfigValueFactory.fromAnyRef(folder.toString())))
             .orElse(CONFIG);
     STARTING.set(timeline);
     try {

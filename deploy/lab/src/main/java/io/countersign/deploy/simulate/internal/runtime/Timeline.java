@@ -70,15 +70,14 @@ public final class Timeline {
 
   /** Queues a task that waits for its own writes, which must therefore complete at once. */
   void readyBlocking(Runnable task) {
-    ready.add(
-        () -> {
-          blocking = true;
-          try {
-            task.run();
-          } finally {
-            blocking = false;
-          }
-        });
+    ready.add(() -> {
+      blocking = true;
+      try {
+        task.run();
+      } finally {
+        blocking = false;
+      }
+    });
   }
 
   /** Returns true while a task of {@link #readyBlocking} runs. */

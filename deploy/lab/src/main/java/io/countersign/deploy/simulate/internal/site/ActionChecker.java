@@ -164,11 +164,10 @@ public final class ActionChecker {
   private int quorum(String device, DeviceProtocol.Plan plan) {
     return rings.stream()
         .flatMap(ring -> ring.keysOf(device).stream())
-        .filter(
-            key ->
-                key.families().values().stream()
-                    .anyMatch(
-                        r -> r.keyId().octets().equals(plan.keyId()) && r.epoch() == plan.epoch()))
+        .filter(key ->
+            key.families().values().stream()
+                .anyMatch(
+                    r -> r.keyId().octets().equals(plan.keyId()) && r.epoch() == plan.epoch()))
         .findFirst()
         .map(key -> key.record().quorums().getOrDefault(device, Integer.MAX_VALUE))
         .orElse(Integer.MAX_VALUE);

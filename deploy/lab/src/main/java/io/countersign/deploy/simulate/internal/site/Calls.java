@@ -56,18 +56,16 @@ public final class Calls {
   /** Sends a command without waiting. It is lost if the coordinator is down. */
   public <T> void send(Function<ActorRef<T>, CoordinatorCommand> command, Consumer<T> onAnswer) {
     Behavior<T> listener =
-        Behaviors.receiveMessage(
-            answer -> {
-              onAnswer.accept(answer);
-              return Behaviors.stopped();
-            });
+        Behaviors.receiveMessage(answer -> {
+          onAnswer.accept(answer);
+          return Behaviors.stopped();
+        });
     coordinator
         .api()
-        .ifPresent(
-            api ->
-                api.tell(
-                    command.apply(
-                        world.actors().systemActorOf(listener, "call-" + ++made, Props.empty()))));
+        .ifPresent(api ->
+            api.tell(
+                command.apply(
+                    world.actors().systemActorOf(listener, "call-" + ++made, Props.empty()))));
   }
 
   /** Runs the ring until a condition holds, and returns false if it does not in time. */

@@ -128,11 +128,10 @@ public final class Client {
         world
             .actors()
             .systemActorOf(
-                Behaviors.receiveMessage(
-                    reply -> {
-                      heard(reply);
-                      return Behaviors.same();
-                    }),
+                Behaviors.receiveMessage(reply -> {
+                  heard(reply);
+                  return Behaviors.same();
+                }),
                 name,
                 Props.empty());
   }

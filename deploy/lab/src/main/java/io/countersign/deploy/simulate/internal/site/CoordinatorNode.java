@@ -92,25 +92,23 @@ public final class CoordinatorNode extends Node {
             LIMITS,
             new SimulatedRecords(files),
             false);
-    return Behaviors.setup(
-        context -> {
-          ActorRef<CoordinatorCommand> started =
-              context.spawn(Coordinator.create(setup), "coordinator");
-          context.watch(started);
-          coordinator = started;
-          return Behaviors.receive(SealedEnvelope.class)
-              .onAnyMessage(
-                  envelope -> {
-                    started.tell(new CoordinatorCommand.FromNetwork(envelope));
-                    return Behaviors.same();
-                  })
-              .onSignal(
-                  ChildFailed.class,
-                  failed -> {
-                    throw new IllegalStateException("the coordinator failed", failed.cause());
-                  })
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      ActorRef<CoordinatorCommand> started =
+          context.spawn(Coordinator.create(setup), "coordinator");
+      context.watch(started);
+      coordinator = started;
+      return Behaviors.receive(SealedEnvelope.class)
+          .onAnyMessage(envelope -> {
+            started.tell(new CoordinatorCommand.FromNetwork(envelope));
+            return Behaviors.same();
+          })
+          .onSignal(
+              ChildFailed.class,
+              failed -> {
+                throw new IllegalStateException("the coordinator failed", failed.cause());
+              })
+          .build();
+    });
   }
 
   /** Returns true if the coordinator is up and would show this record to an administrator. */

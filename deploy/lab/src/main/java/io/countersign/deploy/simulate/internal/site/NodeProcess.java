@@ -22,26 +22,25 @@ final class NodeProcess {
 
   /** Wraps a node; {@code failed} receives the cause if the node fails on its own. */
   static Behavior<Object> of(Behavior<SealedEnvelope> node, Consumer<Throwable> failed) {
-    return Behaviors.setup(
-        context -> {
-          ActorRef<SealedEnvelope> child = context.spawn(node, "node");
-          context.watch(child);
-          return Behaviors.receive(Object.class)
-              .onMessage(
-                  SealedEnvelope.class,
-                  envelope -> {
-                    child.tell(envelope);
-                    return Behaviors.same();
-                  })
-              .onMessageEquals(Signal.END, Behaviors::stopped)
-              .onSignal(
-                  ChildFailed.class,
-                  end -> {
-                    failed.accept(end.cause());
-                    return Behaviors.stopped();
-                  })
-              .onSignal(Terminated.class, end -> Behaviors.stopped())
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      ActorRef<SealedEnvelope> child = context.spawn(node, "node");
+      context.watch(child);
+      return Behaviors.receive(Object.class)
+          .onMessage(
+              SealedEnvelope.class,
+              envelope -> {
+                child.tell(envelope);
+                return Behaviors.same();
+              })
+          .onMessageEquals(Signal.END, Behaviors::stopped)
+          .onSignal(
+              ChildFailed.class,
+              end -> {
+                failed.accept(end.cause());
+                return Behaviors.stopped();
+              })
+          .onSignal(Terminated.class, end -> Behaviors.stopped())
+          .build();
+    });
   }
 }

@@ -69,9 +69,8 @@ public final class SimulatedLog implements LogStore {
 
   @Override
   public void write(List<byte[]> lines) throws IOException {
-    lines.forEach(
-        line ->
-            disk.reach(SimulatedDisk.Step.BEFORE_LOG, new String(line, StandardCharsets.US_ASCII)));
+    lines.forEach(line ->
+        disk.reach(SimulatedDisk.Step.BEFORE_LOG, new String(line, StandardCharsets.US_ASCII)));
     disk.require(true);
     for (byte[] line : lines) {
       segment(tail).append(line);

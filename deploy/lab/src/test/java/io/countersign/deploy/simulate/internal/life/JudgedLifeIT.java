@@ -92,11 +92,10 @@ class JudgedLifeIT {
       node.disk()
           .mount()
           .segments()
-          .forEach(
-              (number, file) ->
-                  write(
-                      "logs/%s/log-%06d.jsonl".formatted(node.name(), number),
-                      file.copy(0, file.durable())));
+          .forEach((number, file) ->
+              write(
+                  "logs/%s/log-%06d.jsonl".formatted(node.name(), number),
+                  file.copy(0, file.durable())));
     }
     event("begin", Map.of("title", "a life", "key", Client.KEY, "machines", List.of()));
     for (Errand mandate : cast.requester().mandates()) {
@@ -106,12 +105,11 @@ class JudgedLifeIT {
     }
     cast.requester()
         .signatures()
-        .forEach(
-            (errand, signature) -> {
-              if (errand.key().equals(Client.KEY)) {
-                signed(cast, errand, signature);
-              }
-            });
+        .forEach((errand, signature) -> {
+          if (errand.key().equals(Client.KEY)) {
+            signed(cast, errand, signature);
+          }
+        });
     write(Judge.HISTORY, String.join("\n", history));
   }
 
@@ -123,11 +121,9 @@ class JudgedLifeIT {
             Map.of(
                 "request", id, "mode", "parallel", "algorithm", errand.signed().request().alg()));
     cast.requester().mandates().stream()
-        .filter(
-            mandate ->
-                nonce.equals(
-                    Mandate.nonce(
-                        mandate.id(), Long.parseUnsignedLong(nonce.substring(0, 16), 16))))
+        .filter(mandate ->
+            nonce.equals(
+                Mandate.nonce(mandate.id(), Long.parseUnsignedLong(nonce.substring(0, 16), 16))))
         .forEach(mandate -> asked.put("mandate", mandate.id().hex()));
     event("asked", asked);
     event("accepted", Map.of("request", id));
@@ -140,19 +136,18 @@ class JudgedLifeIT {
   private void decisions(Cast cast, Errand errand) {
     cast.checker().given().stream()
         .filter(one -> one.request().equals(errand.id().hex()))
-        .forEach(
-            one ->
-                event(
-                    "decided",
-                    Map.of(
-                        "request",
-                        one.request(),
-                        "agent",
-                        one.actor().principal(),
-                        "card",
-                        one.card(),
-                        "act",
-                        "approve")));
+        .forEach(one ->
+            event(
+                "decided",
+                Map.of(
+                    "request",
+                    one.request(),
+                    "agent",
+                    one.actor().principal(),
+                    "card",
+                    one.card(),
+                    "act",
+                    "approve")));
   }
 
   private void event(String event, Map<String, Object> fields) {

@@ -25,15 +25,14 @@ class LifePlanTest {
     assertThat(plans)
         .filteredOn(Plan::isProtected)
         .hasSizeBetween(60, 85)
-        .allSatisfy(
-            plan -> {
-              assertThat(plan.version()).isEqualTo(Versions.RECORDS);
-              assertThat(plan.admin()).isEqualTo(KeyType.ED25519);
-              assertThat(plan.events())
-                  .startsWith(Event.PROTECT)
-                  .containsSubsequence(Event.PAUSE, Event.RESUME)
-                  .containsAnyOf(Event.REFRESH, Event.RESTORE);
-            });
+        .allSatisfy(plan -> {
+          assertThat(plan.version()).isEqualTo(Versions.RECORDS);
+          assertThat(plan.admin()).isEqualTo(KeyType.ED25519);
+          assertThat(plan.events())
+              .startsWith(Event.PROTECT)
+              .containsSubsequence(Event.PAUSE, Event.RESUME)
+              .containsAnyOf(Event.REFRESH, Event.RESTORE);
+        });
     assertThat(plans).extracting(Plan::version).contains(3, 4, 5);
   }
 

@@ -83,12 +83,11 @@ class LifeTest {
     assertThat(
             TROUBLES.parallelStream()
                 .map(events -> new Plan(new Threshold(2, 3), 4, false, false, events))
-                .flatMap(
-                    plan ->
-                        Life.run(1, plan, Founding.Types.RSA, lines::add, cast -> {})
-                            .broken()
-                            .map(why -> plan.events() + ": " + why)
-                            .stream()))
+                .flatMap(plan ->
+                    Life.run(1, plan, Founding.Types.RSA, lines::add, cast -> {})
+                        .broken()
+                        .map(why -> plan.events() + ": " + why)
+                        .stream()))
         .isEmpty();
     if (System.getProperty("planted.bug") != null) {
       int threads = Runtime.getRuntime().availableProcessors();

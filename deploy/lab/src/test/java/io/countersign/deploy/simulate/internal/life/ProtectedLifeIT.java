@@ -48,11 +48,10 @@ class ProtectedLifeIT {
     assertThat(KeyEpochs.epoch(ring.swa())).as("the refresh after the restore").isPositive();
     assertThat(cast.copies().backups())
         .hasSize(3)
-        .allSatisfy(
-            file -> {
-              assertThat(ring.keys()).allMatch(file.shares()::holds);
-              assertThat(file.shares().lock(ring.swa())).isPresent();
-            });
+        .allSatisfy(file -> {
+          assertThat(ring.keys()).allMatch(file.shares()::holds);
+          assertThat(file.shares().lock(ring.swa())).isPresent();
+        });
     assertThat(cast.requester().signatures().keySet())
         .filteredOn(errand -> errand.key().equals(Client.KEY))
         .as("the batch, and a file after the pause")

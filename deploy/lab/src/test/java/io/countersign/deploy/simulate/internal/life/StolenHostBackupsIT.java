@@ -52,21 +52,19 @@ class StolenHostBackupsIT {
         assertThat(shown(team, copy, own, thief.backupReceipt(node, copy, "")))
             .isEqualTo(CopyState.CURRENT);
       }
-      SoftAssertions.assertSoftly(
-          all -> {
-            all.assertThat(shown(team, copy)).as("withheld").contains("coordinator");
-            String invented = thief.backupReceipt(Client.NAME, copy, file);
-            all.assertThat(shown(team, copy, invented)).as("invented").contains(Client.NAME);
-            all.assertThat(shown(team, copy, own, invented).contains(Client.NAME))
-                .as("a later date, which hides a late renewal")
-                .isEqualTo(renewing);
-            for (String nothing : List.of("", RenewalReport.NONE.text())) {
-              all.assertThat(
-                      shown(team, copy, own, thief.backupReceipt(Client.NAME, copy, nothing)))
-                  .as("withdrawn")
-                  .contains(Client.NAME);
-            }
-          });
+      SoftAssertions.assertSoftly(all -> {
+        all.assertThat(shown(team, copy)).as("withheld").contains("coordinator");
+        String invented = thief.backupReceipt(Client.NAME, copy, file);
+        all.assertThat(shown(team, copy, invented)).as("invented").contains(Client.NAME);
+        all.assertThat(shown(team, copy, own, invented).contains(Client.NAME))
+            .as("a later date, which hides a late renewal")
+            .isEqualTo(renewing);
+        for (String nothing : List.of("", RenewalReport.NONE.text())) {
+          all.assertThat(shown(team, copy, own, thief.backupReceipt(Client.NAME, copy, nothing)))
+              .as("withdrawn")
+              .contains(Client.NAME);
+        }
+      });
     }
   }
 

@@ -221,10 +221,9 @@ class StolenHostIT {
   private static void assertRestsOn(Thief thief, List<Trust> trusts, List<String> lines) {
     assertThat(trusts)
         .as("assumptions of %s", lines)
-        .anySatisfy(
-            one -> {
-              assertThat(one.devices()).contains(thief.device).hasSize(one.needed());
-              assertThat(lines).contains(one.line());
-            });
+        .anySatisfy(one -> {
+          assertThat(one.devices()).contains(thief.device).hasSize(one.needed());
+          assertThat(lines).contains(one.line());
+        });
   }
 }

@@ -170,12 +170,11 @@ final class Thief {
         view,
         json ->
             json.path("waiting")
-                .forEach(
-                    one ->
-                        ((ObjectNode) one)
-                            .put("purpose", Purposes.DOCUMENT)
-                            .put("requester", "ben")
-                            .put("name", "notes.txt")));
+                .forEach(one ->
+                    ((ObjectNode) one)
+                        .put("purpose", Purposes.DOCUMENT)
+                        .put("requester", "ben")
+                        .put("name", "notes.txt")));
   }
 
   /** Returns the devices' logs, but its own without votes and uses, and none of some others. */
@@ -251,12 +250,11 @@ final class Thief {
   static Facts.Reports withLostLocks(Facts.Reports real) {
     List<LocksView.Share> lost =
         real.locks().shares().stream()
-            .map(
-                one ->
-                    !one.key().equals(Client.KEY)
-                        ? one
-                        : new LocksView.Share(
-                            one.key(), one.device(), LockState.LOCKED, one.need(), List.of(), ""))
+            .map(one ->
+                !one.key().equals(Client.KEY)
+                    ? one
+                    : new LocksView.Share(
+                        one.key(), one.device(), LockState.LOCKED, one.need(), List.of(), ""))
             .toList();
     return new Facts.Reports(real.status(), new LocksView(lost), real.orders(), real.promised());
   }

@@ -168,10 +168,9 @@ public final class BuildFolder {
    */
   private static List<Path> outermost(Set<Path> tops) {
     return tops.stream()
-        .filter(
-            top ->
-                Stream.iterate(top.getParent(), Objects::nonNull, Path::getParent)
-                    .noneMatch(tops::contains))
+        .filter(top ->
+            Stream.iterate(top.getParent(), Objects::nonNull, Path::getParent)
+                .noneMatch(tops::contains))
         .toList();
   }
 
@@ -237,9 +236,8 @@ public final class BuildFolder {
     return switch (check.verdict()) {
       case CONFIRMED ->
           SignedText.of(check.choices(), wanted.content(), file)
-              .map(
-                  own ->
-                      unknown(file, "no build confirms a --" + own.option() + ", so leave it out"))
+              .map(own ->
+                  unknown(file, "no build confirms a --" + own.option() + ", so leave it out"))
               .orElse(MATCH);
       case SAME_CONTENT, DIFFERS, FALSE_CLAIM -> differs(request, check.detail());
       case UNKNOWN -> unknown(file, check.detail());

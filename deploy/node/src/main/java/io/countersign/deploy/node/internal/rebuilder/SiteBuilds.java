@@ -59,10 +59,9 @@ public final class SiteBuilds implements Builds {
   @Override
   public synchronized Builds.Finding look(Builds.Question question) {
     open.values()
-        .removeIf(
-            look ->
-                look.result().isDone()
-                    && Duration.between(look.asked(), question.now()).abs().compareTo(FORGET) > 0);
+        .removeIf(look ->
+            look.result().isDone()
+                && Duration.between(look.asked(), question.now()).abs().compareTo(FORGET) > 0);
     Asker asker = new Asker(question.agent(), question.request());
     Look earlier = open.remove(asker);
     if (earlier != null && earlier.result().isDone()) {

@@ -130,13 +130,12 @@ public final class Asn1Review {
     ExtensionFields.show(crl.getExtensions(), page);
     List<String> revoked =
         Arrays.stream(crl.getRevokedCertificates())
-            .map(
-                entry ->
-                    "serial %s, %s%s"
-                        .formatted(
-                            hex(entry.getUserCertificate()),
-                            Asn1Text.of(entry.getRevocationDate()),
-                            ExtensionFields.inline(entry.getExtensions(), page)))
+            .map(entry ->
+                "serial %s, %s%s"
+                    .formatted(
+                        hex(entry.getUserCertificate()),
+                        Asn1Text.of(entry.getRevocationDate()),
+                        ExtensionFields.inline(entry.getExtensions(), page)))
             .toList();
     page.list("revoked", revoked);
     headline(Headline.CRL, "list " + Plural.count(revoked.size(), "certificate") + " as revoked");

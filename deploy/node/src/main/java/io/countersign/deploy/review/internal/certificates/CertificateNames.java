@@ -52,13 +52,12 @@ final class CertificateNames {
   private static String text(GeneralName name) {
     return PrincipalNames.read(name)
         .map(principal -> "UPN:" + principal)
-        .orElseGet(
-            () ->
-                ExtensionFields.NAME_KINDS.get(name.getTagNo())
-                    + ":"
-                    + (name.getTagNo() == GeneralName.iPAddress
-                        ? ExtensionFields.address(
-                            ASN1OctetString.getInstance(name.getName()).getOctets())
-                        : name.getName()));
+        .orElseGet(() ->
+            ExtensionFields.NAME_KINDS.get(name.getTagNo())
+                + ":"
+                + (name.getTagNo() == GeneralName.iPAddress
+                    ? ExtensionFields.address(
+                        ASN1OctetString.getInstance(name.getName()).getOctets())
+                    : name.getName()));
   }
 }

@@ -113,14 +113,13 @@ public final class CrlReview {
   public static Optional<Review> of(
       Ring ring, SigningRequest request, Octets content, CrlContext context, boolean full) {
     return ring.key(request.key())
-        .flatMap(
-            key ->
-                of(
-                    key.verificationKey(),
-                    key.record().purposes().contains(ContentKind.SSH.purpose()),
-                    content,
-                    context,
-                    full));
+        .flatMap(key ->
+            of(
+                key.verificationKey(),
+                key.record().purposes().contains(ContentKind.SSH.purpose()),
+                content,
+                context,
+                full));
   }
 
   /** Returns empty if the content is not a TBSCertList in DER. */
@@ -220,20 +219,19 @@ public final class CrlReview {
     Listing added = new Listing("newly revoked");
     Listing changed = new Listing("changed");
     Listing kept = new Listing("still revoked");
-    crl.forEachEntry(
-        entry -> {
-          total++;
-          Octets before = earlier.remove(serial(entry));
-          if (before == null) {
-            added.add(entry);
-          } else if (!before.equals(encoded(entry))) {
-            changed.add(entry);
-          } else if (page.isFull()) {
-            kept.add(entry);
-          } else {
-            page.markCut();
-          }
-        });
+    crl.forEachEntry(entry -> {
+      total++;
+      Octets before = earlier.remove(serial(entry));
+      if (before == null) {
+        added.add(entry);
+      } else if (!before.equals(encoded(entry))) {
+        changed.add(entry);
+      } else if (page.isFull()) {
+        kept.add(entry);
+      } else {
+        page.markCut();
+      }
+    });
     Listing dropped = new Listing("no longer revoked");
     earlier.keySet().forEach(serial -> dropped.add(text(serial)));
 

@@ -102,10 +102,9 @@ public record CsrComparison(List<String> differences) {
   private static Optional<String> beyond(List<String> names, List<String> others) {
     List<String> extra =
         names.stream()
-            .filter(
-                name ->
-                    others.stream()
-                        .noneMatch(name.startsWith("DNS:") ? name::equalsIgnoreCase : name::equals))
+            .filter(name ->
+                others.stream()
+                    .noneMatch(name.startsWith("DNS:") ? name::equalsIgnoreCase : name::equals))
             .map(Headline::name)
             .toList();
     return extra.isEmpty() ? Optional.empty() : Optional.of(Headline.some(extra, extra.size()));

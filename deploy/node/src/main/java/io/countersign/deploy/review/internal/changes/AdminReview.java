@@ -93,11 +93,10 @@ public final class AdminReview {
           "record", title + ", part " + early.number() + " of a longer change", List.of());
     }
     LocalChange.declared(ring, request)
-        .ifPresent(
-            managed ->
-                page.note(
-                    "Asked as a local change of class %s: %s people of %s decide it alone."
-                        .formatted(managed.name(), managed.quorum(), managed.device())));
+        .ifPresent(managed ->
+            page.note(
+                "Asked as a local change of class %s: %s people of %s decide it alone."
+                    .formatted(managed.name(), managed.quorum(), managed.device())));
     if (AutomaticRecord.isDeclared(ring, request)) {
       page.note("Asked by a coordinator: it carries out earlier records, and takes no approvals.");
     }

@@ -63,10 +63,8 @@ public final class ChangeSentence {
             .sorted(Comparator.comparing(one -> one.getKey().startsWith("change")))
             .limit(MOST_CHANGES)
             .map(one -> one.getKey() + " " + Headline.some(one.getValue(), one.getValue().size()))
-            .map(
-                phrase ->
-                    SafeText.line(
-                        phrase.replaceAll("\\b([0-9a-f]{12})[0-9a-f]{52}\\b", "$1"), LONGEST))
+            .map(phrase ->
+                SafeText.line(phrase.replaceAll("\\b([0-9a-f]{12})[0-9a-f]{52}\\b", "$1"), LONGEST))
             .collect(Collectors.joining("; "))
         + (more > 0 ? "; and " + Plural.count(more, "more change") : "");
   }

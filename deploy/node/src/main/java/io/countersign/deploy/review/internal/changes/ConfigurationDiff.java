@@ -93,36 +93,34 @@ public record ConfigurationDiff(List<Change> changes) {
       Map<String, Map<String, String>> after,
       List<Change> changes) {
     Map<String, List<Edit>> byField = new LinkedHashMap<>();
-    after.forEach(
-        (name, fields) -> {
-          Map<String, String> old = before.get(name);
-          if (old == null) {
-            changes.add(whole("add", kind, name, fields));
-            return;
-          }
-          if (fields.equals(old)) {
-            return;
-          }
-          Set<String> labels = new LinkedHashSet<>(fields.keySet());
-          labels.addAll(old.keySet());
-          for (String label : labels) {
-            Edit edit =
-                new Edit(
-                    name,
-                    old.getOrDefault(label, Entries.NONE),
-                    fields.getOrDefault(label, Entries.NONE));
-            if (!edit.from().equals(edit.to())) {
-              byField.computeIfAbsent(label, unused -> new ArrayList<>()).add(edit);
-            }
-          }
-        });
+    after.forEach((name, fields) -> {
+      Map<String, String> old = before.get(name);
+      if (old == null) {
+        changes.add(whole("add", kind, name, fields));
+        return;
+      }
+      if (fields.equals(old)) {
+        return;
+      }
+      Set<String> labels = new LinkedHashSet<>(fields.keySet());
+      labels.addAll(old.keySet());
+      for (String label : labels) {
+        Edit edit =
+            new Edit(
+                name,
+                old.getOrDefault(label, Entries.NONE),
+                fields.getOrDefault(label, Entries.NONE));
+        if (!edit.from().equals(edit.to())) {
+          byField.computeIfAbsent(label, unused -> new ArrayList<>()).add(edit);
+        }
+      }
+    });
     byField.forEach((label, edits) -> changes.add(grouped(kind, label, edits)));
-    before.forEach(
-        (name, fields) -> {
-          if (!after.containsKey(name)) {
-            changes.add(whole("remove", kind, name, fields));
-          }
-        });
+    before.forEach((name, fields) -> {
+      if (!after.containsKey(name)) {
+        changes.add(whole("remove", kind, name, fields));
+      }
+    });
   }
 
   private static Change whole(String action, String kind, String name, Map<String, String> fields) {
@@ -137,20 +135,15 @@ public record ConfigurationDiff(List<Change> changes) {
   /** Returns a line for each field. Fields of one series share a line if they have one value. */
   private static List<String> details(Map<String, String> fields) {
     Map<List<String>, List<String>> names = new LinkedHashMap<>();
-    fields.forEach(
-        (label, value) -> {
-          String start = Entries.SERIES.stream().filter(label::startsWith).findAny().orElse(label);
-          names
-              .computeIfAbsent(List.of(start, value), unused -> new ArrayList<>())
-              .add(label.substring(start.length()));
-        });
+    fields.forEach((label, value) -> {
+      String start = Entries.SERIES.stream().filter(label::startsWith).findAny().orElse(label);
+      names
+          .computeIfAbsent(List.of(start, value), unused -> new ArrayList<>())
+          .add(label.substring(start.length()));
+    });
     return names.entrySet().stream()
-        .map(
-            line ->
-                line.getKey().get(0)
-                    + String.join(", ", line.getValue())
-                    + ": "
-                    + line.getKey().get(1))
+        .map(line ->
+            line.getKey().get(0) + String.join(", ", line.getValue()) + ": " + line.getKey().get(1))
         .toList();
   }
 

@@ -38,36 +38,28 @@ final class Consequences {
             before.keyRecords().stream().filter(key -> names.contains(key.name())).toList());
     Map<String, Map<Need, List<String>>> keysByDevice = new LinkedHashMap<>();
     Map<Seat, Need> next = needs(after, affected);
-    next.forEach(
-        (seat, need) -> {
-          if (!need.equals(old.get(seat))) {
-            keysByDevice
-                .computeIfAbsent(seat.device(), unused -> new LinkedHashMap<>())
-                .computeIfAbsent(need, unused -> new ArrayList<>())
-                .add(seat.key());
-          }
-        });
+    next.forEach((seat, need) -> {
+      if (!need.equals(old.get(seat))) {
+        keysByDevice
+            .computeIfAbsent(seat.device(), unused -> new LinkedHashMap<>())
+            .computeIfAbsent(need, unused -> new ArrayList<>())
+            .add(seat.key());
+      }
+    });
     Map<Outcome, List<String>> devices = new LinkedHashMap<>();
-    keysByDevice.forEach(
-        (device, needs) ->
-            needs.forEach(
-                (need, keys) ->
-                    devices
-                        .computeIfAbsent(new Outcome(need, keys), unused -> new ArrayList<>())
-                        .add(device)));
+    keysByDevice.forEach((device, needs) ->
+        needs.forEach((need, keys) ->
+            devices
+                .computeIfAbsent(new Outcome(need, keys), unused -> new ArrayList<>())
+                .add(device)));
     List<Change> changes = new ArrayList<>();
     devices.forEach((outcome, at) -> changes.add(describe(outcome, at)));
     for (KeyRecord key : affected) {
       RebuildCover.between(before, after, key.name())
-          .ifPresent(
-              text ->
-                  changes.add(
-                      new Change(
-                          "consequence",
-                          "key",
-                          List.of(key.name()),
-                          "afterwards " + text,
-                          List.of())));
+          .ifPresent(text ->
+              changes.add(
+                  new Change(
+                      "consequence", "key", List.of(key.name()), "afterwards " + text, List.of())));
       long had = devicesOf(key, old);
       long has = devicesOf(key, next);
       if (has < had) {

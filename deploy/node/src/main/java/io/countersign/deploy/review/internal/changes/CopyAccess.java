@@ -66,11 +66,10 @@ final class CopyAccess {
   /** Returns the copies that hold a key's present shares. */
   static List<Custody.Copy> present(Custody custody, KeyRecord key) {
     return custody.copies().stream()
-        .filter(
-            copy ->
-                RenewingBackups.follows(copy)
-                    ? key.quorums().containsKey(copy.party())
-                    : copy.keyIds().stream().anyMatch(key.families()::containsValue))
+        .filter(copy ->
+            RenewingBackups.follows(copy)
+                ? key.quorums().containsKey(copy.party())
+                : copy.keyIds().stream().anyMatch(key.families()::containsValue))
         .toList();
   }
 
@@ -101,21 +100,19 @@ final class CopyAccess {
    */
   private List<Custody.Copy> unlocked() {
     return copies.stream()
-        .filter(
-            copy ->
-                RenewingBackups.follows(copy)
-                    ? !custody.isLocked(key)
-                    : copy.locks().stream().noneMatch(lock -> lock.key().equals(key)))
+        .filter(copy ->
+            RenewingBackups.follows(copy)
+                ? !custody.isLocked(key)
+                : copy.locks().stream().noneMatch(lock -> lock.key().equals(key)))
         .toList();
   }
 
   private Optional<Change> warning() {
     return warning(unlocked(), "they could sign outside the ring, with no approval and no log")
-        .or(
-            () ->
-                warning(
-                    copies,
-                    "with the cards that unlock those shares, they could sign outside the ring"));
+        .or(() ->
+            warning(
+                copies,
+                "with the cards that unlock those shares, they could sign outside the ring"));
   }
 
   /**
@@ -134,9 +131,8 @@ final class CopyAccess {
     // Drop everybody who is not needed, starting with the custodians of the fewest copies.
     List<String> order = new ArrayList<>(group);
     order.sort(
-        Comparator.comparingLong(
-            name ->
-                candidates.stream().filter(copy -> cardsHeldBy(copy, Set.of(name)) > 0).count()));
+        Comparator.comparingLong(name ->
+            candidates.stream().filter(copy -> cardsHeldBy(copy, Set.of(name)) > 0).count()));
     for (String name : order) {
       group.remove(name);
       if (sharesOpenedBy(candidates, group) < threshold) {

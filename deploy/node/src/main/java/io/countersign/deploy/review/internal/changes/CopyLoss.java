@@ -106,9 +106,8 @@ final class CopyLoss {
     LockCards inForce = LockCards.of(content, lock.key()).get(device);
     return inForce != null
         && inForce.all().stream()
-                .map(
-                    card ->
-                        CopyEntries.card(card.name(), Octets.ofHex(agreement(card.enrolment()))))
+                .map(card ->
+                    CopyEntries.card(card.name(), Octets.ofHex(agreement(card.enrolment()))))
                 .filter(lock.cards()::contains)
                 .count()
             >= lock.need();

@@ -146,13 +146,10 @@ final class CustodyNotes {
     List<RingRecord.AgentEntry> staying = Roster.of(after).entitled(key.name());
     List<String> ending =
         Roster.of(before).entitled(key.name()).stream()
-            .filter(
-                old ->
-                    staying.stream()
-                        .noneMatch(
-                            one ->
-                                one.device().equals(old.device())
-                                    && one.userKey().equals(old.userKey())))
+            .filter(old ->
+                staying.stream()
+                    .noneMatch(one ->
+                        one.device().equals(old.device()) && one.userKey().equals(old.userKey())))
             .map(RingRecord.AgentEntry::name)
             .distinct()
             .toList();

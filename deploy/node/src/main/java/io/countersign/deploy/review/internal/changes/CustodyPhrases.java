@@ -59,9 +59,8 @@ final class CustodyPhrases {
       if (!was.restores().contains(restore)) {
         boolean standby =
             was.copy(restore.copy())
-                .filter(
-                    copy ->
-                        !copy.kind().equals(Custody.Copy.BACKUP) && !RenewingBackups.renews(copy))
+                .filter(copy ->
+                    !copy.kind().equals(Custody.Copy.BACKUP) && !RenewingBackups.renews(copy))
                 .isPresent();
         say(
             standby ? "let a standby take over as %s" : "restore %s from a backup",
@@ -110,9 +109,8 @@ final class CustodyPhrases {
     Set<String> moved = new HashSet<>();
     Stream.concat(joining.stream(), leaving.stream())
         .forEach(device -> moved.addAll(List.of(device, device + Ring.MESSAGE_SERVER_SUFFIX)));
-    rest.removeIf(
-        change ->
-            Set.of("party", "guard").contains(change.kind()) && moved.containsAll(change.names()));
+    rest.removeIf(change ->
+        Set.of("party", "guard").contains(change.kind()) && moved.containsAll(change.names()));
     List<RingRecord.AgentEntry> agents = after.record().agents();
     if (agents.stream()
         .skip(before.record().agents().size())
@@ -137,10 +135,8 @@ final class CustodyPhrases {
               : "reshare %s to " + order.threshold() + " of " + next.size() + " devices";
       keys.computeIfAbsent(form, unused -> new ArrayList<>()).add(order.key());
     }
-    keys.forEach(
-        (form, all) ->
-            phrases.add(
-                form.replace("%s", all.size() > 3 ? all.size() + " keys" : KeyNames.of(all))));
+    keys.forEach((form, all) ->
+        phrases.add(form.replace("%s", all.size() > 3 ? all.size() + " keys" : KeyNames.of(all))));
     cover("add", "resharing");
   }
 

@@ -124,13 +124,12 @@ final class Entries {
     policy.machines().forEach(entries::machine);
     Map<String, List<RingRecord.AgentEntry>> known = registrations(other, approvers);
     registrations(configuration, approvers)
-        .forEach(
-            (name, at) -> {
-              entries.entry("approver", name);
-              if (!at.equals(known.get(name)) || isListed(policy, name) != isListed(others, name)) {
-                entries.approver(name, at, policy);
-              }
-            });
+        .forEach((name, at) -> {
+          entries.entry("approver", name);
+          if (!at.equals(known.get(name)) || isListed(policy, name) != isListed(others, name)) {
+            entries.approver(name, at, policy);
+          }
+        });
     for (int at = 0; at < record.keys().size(); at++) {
       RingRecord.KeyEntry key = record.keys().get(at);
       String name = key.metadata().name();
@@ -200,9 +199,8 @@ final class Entries {
               domain.policySerial() == 0 ? "" : String.valueOf(domain.policySerial()));
     }
     all.nodes()
-        .forEach(
-            node ->
-                entry("party", node.name()).put("domain whose root key it gets", node.domain()));
+        .forEach(node ->
+            entry("party", node.name()).put("domain whose root key it gets", node.domain()));
     for (Services.Engine engine : all.engines()) {
       if (DomainRoots.isEntry(all, engine)) {
         continue;

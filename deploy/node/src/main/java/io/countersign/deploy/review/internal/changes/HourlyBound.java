@@ -95,14 +95,13 @@ public record HourlyBound(long alone, long withPeople) {
     return groups(
         threshold,
         quorums.entrySet().stream()
-            .map(
-                quorum ->
-                    groups(
-                        quorum.getValue(),
-                        seats.stream()
-                            .filter(seat -> seat.device().equals(quorum.getKey()))
-                            .map(seat -> limit(policy, seat.approver(), key))
-                            .toList()))
+            .map(quorum ->
+                groups(
+                    quorum.getValue(),
+                    seats.stream()
+                        .filter(seat -> seat.device().equals(quorum.getKey()))
+                        .map(seat -> limit(policy, seat.approver(), key))
+                        .toList()))
             .toList());
   }
 

@@ -25,10 +25,8 @@ final class RepeatedChanges {
       alike.computeIfAbsent(group, unused -> new ArrayList<>()).add(change);
     }
     List<Change> merged = new ArrayList<>();
-    alike.forEach(
-        (group, all) ->
-            merged.add(
-                all.size() > 1 && group instanceof Form form ? merge(form, all) : all.get(0)));
+    alike.forEach((group, all) ->
+        merged.add(all.size() > 1 && group instanceof Form form ? merge(form, all) : all.get(0)));
     return merged;
   }
 

@@ -57,12 +57,11 @@ final class Reserves {
 
   private boolean has(int spareDevices, int spareApprovers, Predicate<String> present) {
     return requests.stream()
-        .anyMatch(
-            request ->
-                roster.devices(key).stream()
-                        .filter(device -> spare(request, device, present) >= spareApprovers)
-                        .count()
-                    >= key.threshold() + spareDevices);
+        .anyMatch(request ->
+            roster.devices(key).stream()
+                    .filter(device -> spare(request, device, present) >= spareApprovers)
+                    .count()
+                >= key.threshold() + spareDevices);
   }
 
   private int spare(SampleRequest request, String device, Predicate<String> present) {

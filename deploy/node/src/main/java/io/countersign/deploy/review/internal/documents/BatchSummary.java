@@ -87,10 +87,8 @@ public record BatchSummary(
     }
     List<String> warnings = new ArrayList<>();
     // Without copies, a warning about a format holds for each of its files.
-    namesByWarning.forEach(
-        (text, names) ->
-            warnings.add(
-                (confirmed.isEmpty() ? some(names) : String.join(", ", names)) + ": " + text));
+    namesByWarning.forEach((text, names) ->
+        warnings.add((confirmed.isEmpty() ? some(names) : String.join(", ", names)) + ": " + text));
     return new BatchSummary(
         entries.size(),
         confirmed.size(),
@@ -145,12 +143,10 @@ public record BatchSummary(
         new TreeMap<>(match.choices())
             .entrySet().stream()
                 .filter(choice -> !choice.getKey().equals(Terms.FINGERPRINT))
-                .map(
-                    choice ->
-                        choice.getKey().equals(Terms.TIME)
-                            ? "dated "
-                                + choice.getValue().substring(0, choice.getValue().indexOf('T'))
-                            : choice.getKey() + " " + SafeText.quoted(choice.getValue()))
+                .map(choice ->
+                    choice.getKey().equals(Terms.TIME)
+                        ? "dated " + choice.getValue().substring(0, choice.getValue().indexOf('T'))
+                        : choice.getKey() + " " + SafeText.quoted(choice.getValue()))
                 .collect(Collectors.joining(", "));
     return SafeText.line(match.format() + (choices.isEmpty() ? "" : " (" + choices + ")"));
   }

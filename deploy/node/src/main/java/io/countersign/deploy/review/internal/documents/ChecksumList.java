@@ -42,9 +42,8 @@ public final class ChecksumList {
     return FORMS.stream()
         .map(form -> form.matcher(row))
         .filter(Matcher::matches)
-        .map(
-            found ->
-                new Line(number, found.group("hash").toLowerCase(Locale.ROOT), found.group("name")))
+        .map(found ->
+            new Line(number, found.group("hash").toLowerCase(Locale.ROOT), found.group("name")))
         .findFirst()
         .orElseGet(() -> new Line(number, "", row));
   }

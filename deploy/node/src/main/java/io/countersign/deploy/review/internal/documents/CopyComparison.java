@@ -122,16 +122,15 @@ public record CopyComparison(
       Optional<Octets> content, Path copy, Predicate<String> confirmed) {
     return SignedText.of(choices, content, copy)
         .filter(own -> !confirmed.test(own.text()))
-        .map(
-            own ->
-                new CopyComparison(
-                    Verdict.UNKNOWN,
-                    "",
-                    "it is the signed file, but no copy confirms the %s \"%s\""
-                        .formatted(own.label(), SafeText.line(own.text(), LONGEST_TEXT)),
-                    List.of(),
-                    Map.of(),
-                    Optional.of(own.text())))
+        .map(own ->
+            new CopyComparison(
+                Verdict.UNKNOWN,
+                "",
+                "it is the signed file, but no copy confirms the %s \"%s\""
+                    .formatted(own.label(), SafeText.line(own.text(), LONGEST_TEXT)),
+                List.of(),
+                Map.of(),
+                Optional.of(own.text())))
         .orElse(this);
   }
 

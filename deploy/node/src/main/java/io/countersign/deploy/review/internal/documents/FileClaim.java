@@ -31,9 +31,8 @@ public record FileClaim(SigningRequest request, Optional<CopyComparison> match) 
     return subject != null
         && subject.size() > Wire.MAX_CONTENT
         && Formats.named(subject.format())
-            .map(
-                format ->
-                    format.needsCopyIfLarge(SignedPath.formatParameters(subject.parameters())))
+            .map(format ->
+                format.needsCopyIfLarge(SignedPath.formatParameters(subject.parameters())))
             .orElse(true);
   }
 
@@ -87,9 +86,8 @@ public record FileClaim(SigningRequest request, Optional<CopyComparison> match) 
   static List<String> parameters(NamedFile file) {
     List<String> rows = new ArrayList<>();
     new TreeMap<>(file.parameters())
-        .forEach(
-            (name, value) ->
-                rows.addAll(Page.rows(SafeText.line("  | " + name + ": " + value), "  |     ")));
+        .forEach((name, value) ->
+            rows.addAll(Page.rows(SafeText.line("  | " + name + ": " + value), "  |     ")));
     return rows;
   }
 }

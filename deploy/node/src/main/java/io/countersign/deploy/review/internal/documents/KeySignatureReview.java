@@ -117,14 +117,12 @@ public final class KeySignatureReview {
   /** Returns the warning for a grant under which its key could be made to sign over itself. */
   static Optional<String> ofGrant(Ring ring, Grant grant) {
     return ring.key(grant.key())
-        .filter(
-            key ->
-                grant.purposes().contains(Purposes.DOCUMENT)
-                    && KeySignatures.canPassUnseen(key.record()))
-        .map(
-            key ->
-                "if key %s is an OpenPGP primary key, %s can use this grant to revoke it, or to add a subkey that outlasts the grant: give grants only to a subkey"
-                    .formatted(key.name(), grant.requester()));
+        .filter(key ->
+            grant.purposes().contains(Purposes.DOCUMENT)
+                && KeySignatures.canPassUnseen(key.record()))
+        .map(key ->
+            "if key %s is an OpenPGP primary key, %s can use this grant to revoke it, or to add a subkey that outlasts the grant: give grants only to a subkey"
+                .formatted(key.name(), grant.requester()));
   }
 
   /** Returns true for a certification of another key that states nothing but its user ID. */

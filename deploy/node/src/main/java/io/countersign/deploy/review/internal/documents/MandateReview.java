@@ -55,9 +55,8 @@ public final class MandateReview {
         .entries()
         .get(slot)
         .enclosed()
-        .filter(
-            bytes ->
-                WholeContent.isShown(ring, entry, bytes, Reviewer.review(ring, entry, bytes, true)))
+        .filter(bytes ->
+            WholeContent.isShown(ring, entry, bytes, Reviewer.review(ring, entry, bytes, true)))
         .isPresent();
   }
 

@@ -91,9 +91,8 @@ public record ReleaseGroup(List<SignedRequest> parts, List<String> warnings) {
    */
   public static Optional<List<Object>> group(SignedRequest signed) {
     return ReleasePart.of(signed.request())
-        .map(
-            part ->
-                List.of(part.release(), part.count(), part.after(), ReleasePart.origin(signed)));
+        .map(part ->
+            List.of(part.release(), part.count(), part.after(), ReleasePart.origin(signed)));
   }
 
   /** Returns the place that a batch claims. */

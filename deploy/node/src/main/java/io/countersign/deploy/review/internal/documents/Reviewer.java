@@ -47,15 +47,14 @@ public final class Reviewer {
       case ADMIN -> AdminReview.of(ring, request, bytes, page);
       case DOCUMENT, TYPED, LICENCE, MANDATE, NONE ->
           KeySignatureReview.of(ring, request, content, page)
-              .orElseGet(
-                  () ->
-                      reviewBytes(
-                          ring,
-                          request,
-                          FirstCertification.behind(ring, request, content)
-                              .map(Octets::toByteArray)
-                              .orElse(bytes),
-                          page));
+              .orElseGet(() ->
+                  reviewBytes(
+                      ring,
+                      request,
+                      FirstCertification.behind(ring, request, content)
+                          .map(Octets::toByteArray)
+                          .orElse(bytes),
+                      page));
     };
   }
 
@@ -132,11 +131,10 @@ public final class Reviewer {
       case DOCUMENT ->
           SigningInputs.describe(bytes)
               .map(lines -> FormatReview.of(lines, bytes, page))
-              .orElseGet(
-                  () ->
-                      apk.isPresent()
-                          ? TextReview.of(bytes, page).compared()
-                          : TextReview.of(bytes, page));
+              .orElseGet(() ->
+                  apk.isPresent()
+                      ? TextReview.of(bytes, page).compared()
+                      : TextReview.of(bytes, page));
     };
   }
 }

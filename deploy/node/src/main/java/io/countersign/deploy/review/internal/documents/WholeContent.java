@@ -100,10 +100,9 @@ public final class WholeContent {
    */
   static Optional<String> falseFingerprint(Ring ring, SigningRequest request, byte[] bytes) {
     return OpenPgpFormat.parametersEnding(bytes)
-        .flatMap(
-            stated ->
-                ring.key(request.key())
-                    .filter(key -> !key.record().imported())
-                    .flatMap(key -> KeyFacts.of(ring, key, Optional.empty()).objection(stated)));
+        .flatMap(stated ->
+            ring.key(request.key())
+                .filter(key -> !key.record().imported())
+                .flatMap(key -> KeyFacts.of(ring, key, Optional.empty()).objection(stated)));
   }
 }

@@ -84,10 +84,9 @@ public final class EvidenceScope {
   public static Optional<String> keyDoubt(Ring ring, SigningRequest request) {
     List<String> forFiles =
         ring.keys().stream()
-            .filter(
-                key ->
-                    key.record().purposes().names().stream()
-                        .anyMatch(purpose -> RequestKind.of(purpose).signsFiles()))
+            .filter(key ->
+                key.record().purposes().names().stream()
+                    .anyMatch(purpose -> RequestKind.of(purpose).signsFiles()))
             .map(Ring.KeySet::name)
             .toList();
     return forFiles.equals(List.of(request.key())) && !ring.settings(request.key()).ownerConsent()

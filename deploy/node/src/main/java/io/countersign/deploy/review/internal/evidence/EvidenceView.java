@@ -71,15 +71,14 @@ public record EvidenceView(
         device.name(),
         device.approved(),
         report.approversOf(device).stream()
-            .map(
-                one ->
-                    new Approval(
-                        one.name(),
-                        one.kind().label(),
-                        one.device(),
-                        one.via().orElse(null),
-                        one.comments(),
-                        one.seen().map(Seen::label).orElse("")))
+            .map(one ->
+                new Approval(
+                    one.name(),
+                    one.kind().label(),
+                    one.device(),
+                    one.via().orElse(null),
+                    one.comments(),
+                    one.seen().map(Seen::label).orElse("")))
             .toList());
   }
 

@@ -55,16 +55,15 @@ final class MockSite implements AutoCloseable {
 
   private void repeat(Step step) {
     Thread thread =
-        new Thread(
-            () -> {
-              while (!resolver.isClosed()) {
-                try {
-                  step.run();
-                } catch (IOException hungUp) {
-                  // The validator's result shows it.
-                }
-              }
-            });
+        new Thread(() -> {
+          while (!resolver.isClosed()) {
+            try {
+              step.run();
+            } catch (IOException hungUp) {
+              // The validator's result shows it.
+            }
+          }
+        });
     thread.setDaemon(true);
     thread.start();
   }
@@ -88,13 +87,12 @@ final class MockSite implements AutoCloseable {
         SSLSocket socket =
             (SSLSocket) identity.getSocketFactory().createSocket(plain, null, true)) {
       socket.setEnabledProtocols(new String[] {version});
-      socket.setHandshakeApplicationProtocolSelector(
-          (same, offered) -> {
-            ((ExtendedSSLSession) same.getHandshakeSession())
-                .getRequestedServerNames()
-                .forEach(name -> serverNames.add(((SNIHostName) name).getAsciiName()));
-            return offered.equals(List.of("acme-tls/1")) ? protocol : null;
-          });
+      socket.setHandshakeApplicationProtocolSelector((same, offered) -> {
+        ((ExtendedSSLSession) same.getHandshakeSession())
+            .getRequestedServerNames()
+            .forEach(name -> serverNames.add(((SNIHostName) name).getAsciiName()));
+        return offered.equals(List.of("acme-tls/1")) ? protocol : null;
+      });
       respond(socket);
     }
   }

@@ -85,12 +85,11 @@ class ConfigurationDiffTest {
     Map<String, Object> variants = variants("", before);
 
     assertThat(variants).containsKeys(".policy.machines.rules.perHour", ".record.guards.askMillis");
-    variants.forEach(
-        (path, after) ->
-            assertThat(ConfigurationDiff.between(before, (Configuration) after).changes())
-                .as(path)
-                .anyMatch(change -> !change.action().equals("consequence"))
-                .noneMatch(change -> change.text().equals(ConfigurationDiff.REWRITTEN)));
+    variants.forEach((path, after) ->
+        assertThat(ConfigurationDiff.between(before, (Configuration) after).changes())
+            .as(path)
+            .anyMatch(change -> !change.action().equals("consequence"))
+            .noneMatch(change -> change.text().equals(ConfigurationDiff.REWRITTEN)));
     assertThat(ConfigurationDiff.between(before, before).lines()).isEmpty();
   }
 
@@ -105,25 +104,22 @@ class ConfigurationDiffTest {
     Set<List<String>> whole = fields(before, nothing);
 
     variants("", before)
-        .forEach(
-            (path, variant) -> {
-              Configuration after = (Configuration) variant;
-              assertThat(differences(fields(before, after), fields(after, before)))
-                  .as(path)
-                  .isEqualTo(differences(whole, fields(after, nothing)));
-            });
+        .forEach((path, variant) -> {
+          Configuration after = (Configuration) variant;
+          assertThat(differences(fields(before, after), fields(after, before)))
+              .as(path)
+              .isEqualTo(differences(whole, fields(after, nothing)));
+        });
   }
 
   private static Set<List<String>> fields(Configuration of, Configuration other) {
     Set<List<String>> all = new HashSet<>();
     Entries.of(of, other)
-        .forEach(
-            (kind, entries) ->
-                entries.forEach(
-                    (name, fields) -> {
-                      all.add(List.of(kind, name));
-                      fields.forEach((label, value) -> all.add(List.of(kind, name, label, value)));
-                    }));
+        .forEach((kind, entries) ->
+            entries.forEach((name, fields) -> {
+              all.add(List.of(kind, name));
+              fields.forEach((label, value) -> all.add(List.of(kind, name, label, value)));
+            }));
     return all;
   }
 
@@ -228,16 +224,15 @@ class ConfigurationDiffTest {
         Stream.of("ann", "ben", "cat")
             .map(name -> new Custody.Custodian(name, Octets.of(P256Keys.generate().spki()).hex()))
             .toList();
-    return change.custody(
-        custody ->
-            custody.with(
-                new Custody.Copy(
-                    "b-" + device,
-                    device,
-                    Custody.Copy.BACKUP,
-                    2,
-                    custodians,
-                    KeyEpochs.keyIds(ring, device))));
+    return change.custody(custody ->
+        custody.with(
+            new Custody.Copy(
+                "b-" + device,
+                device,
+                Custody.Copy.BACKUP,
+                2,
+                custodians,
+                KeyEpochs.keyIds(ring, device))));
   }
 
   private static List<String> lines(Ring ring, RingChange change) {
@@ -337,12 +332,11 @@ class ConfigurationDiffTest {
     } else if (value instanceof List<?> list) {
       assertThat(list).as("add an example of " + path).isNotEmpty();
       variants(path, list.get(0))
-          .forEach(
-              (at, first) -> {
-                List<Object> copy = new ArrayList<>(list);
-                copy.set(0, first);
-                found.put(at, copy);
-              });
+          .forEach((at, first) -> {
+            List<Object> copy = new ArrayList<>(list);
+            copy.set(0, first);
+            found.put(at, copy);
+          });
       found.put(path + " shortened", list.subList(1, list.size()));
     } else {
       ofComponents(path, (Record) value, found);

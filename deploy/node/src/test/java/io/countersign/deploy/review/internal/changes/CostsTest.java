@@ -193,12 +193,11 @@ class CostsTest {
   private RingChange copy(String kind, String... names) {
     List<Custody.Custodian> custodians =
         Stream.of(names)
-            .map(
-                name ->
-                    new Custody.Custodian(
-                        name,
-                        Enrolment.verified(ring.policy().person(name).orElseThrow().enrolment())
-                            .agreementKey()))
+            .map(name ->
+                new Custody.Custodian(
+                    name,
+                    Enrolment.verified(ring.policy().person(name).orElseThrow().enrolment())
+                        .agreementKey()))
             .toList();
     Custody.Copy copy =
         CopyEntries.draft(
