@@ -91,16 +91,12 @@ final class AgentActor {
   }
 
   private void carryOut(Effect effect) {
-    if (effect instanceof Effect.SignWithCard sign) {
-      sign(sign);
-    } else if (effect instanceof Effect.Append append) {
-      append(append);
-    } else if (effect instanceof Effect.Send send) {
-      deps.node().tell(new AgentNode.Answer(send.to(), send.message()));
-    } else if (effect instanceof Effect.Note note) {
-      deps.node().tell(new AgentNode.Noted(note));
-    } else {
-      throw new IllegalStateException("no handler for " + effect.getClass().getName());
+    switch (effect) {
+      case Effect.SignWithCard sign -> sign(sign);
+      case Effect.Append append -> append(append);
+      case Effect.Send send -> deps.node().tell(new AgentNode.Answer(send.to(), send.message()));
+      case Effect.Note note -> deps.node().tell(new AgentNode.Noted(note));
+      default -> throw new IllegalStateException("no handler for " + effect.getClass().getName());
     }
   }
 

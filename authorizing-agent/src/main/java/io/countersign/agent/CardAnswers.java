@@ -30,7 +30,7 @@ final class CardAnswers {
    *
    * @param offer compact JWS, from an untrusted source
    * @throws EvidenceException {@link #NO_PART}; {@code unlock:request} if such a request opens no
-   *     share; as {@link UnlockOffer#verified}
+   *     share; as the verification of an {@link UnlockOffer}
    */
   static UnlockAnswer answer(
       Ring ring, ApproverCard card, SignedRequest signed, String device, String offer) {

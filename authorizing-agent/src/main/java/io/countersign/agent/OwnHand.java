@@ -341,7 +341,7 @@ public final class OwnHand {
 
   /** Makes the checks of {@link #dissent} on a verified request, without using the card. */
   public void requireDissent(SignedRequest signed, String act, String reason) {
-    Dissent unused = dissentOf(signed, act, reason);
+    var _ = dissentOf(signed, act, reason);
   }
 
   private Dissent dissentOf(SignedRequest signed, String act, String reason) {

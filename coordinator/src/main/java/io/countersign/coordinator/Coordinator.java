@@ -337,35 +337,32 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   }
 
   private Behavior<Message> onRequestNotice(RequestNotice notice) {
-    if (notice instanceof RequestNotice.Updated m) {
-      return requests.onUpdated(m);
-    } else if (notice instanceof RequestNotice.NotInJournal m) {
-      return requests.onNotInJournal(m);
-    } else if (notice instanceof RequestNotice.NotStored m) {
-      return requests.onNotStored(m);
-    } else if (notice instanceof RequestNotice.MandateChanged m) {
-      return mandates.onMandateChanged(m);
-    } else if (notice instanceof RequestNotice.UseAdmitted m) {
-      return mandates.onUseAdmitted(m);
-    } else if (notice instanceof RequestNotice.UseChanged m) {
-      return mandates.onUseChanged(m);
-    } else if (notice instanceof RequestNotice.RecordRequested m) {
-      node.custody.tell(
-          new CustodyActor.Take(new CustodyInput.RecordRequested(m.state(), m.view())));
-      return Behaviors.same();
-    } else if (notice instanceof RequestNotice.DelegationUsed m) {
-      if (delegationUses != null) {
-        delegationUses.tell(m.use());
+    return switch (notice) {
+      case RequestNotice.Updated m -> requests.onUpdated(m);
+      case RequestNotice.NotInJournal m -> requests.onNotInJournal(m);
+      case RequestNotice.NotStored m -> requests.onNotStored(m);
+      case RequestNotice.MandateChanged m -> mandates.onMandateChanged(m);
+      case RequestNotice.UseAdmitted m -> mandates.onUseAdmitted(m);
+      case RequestNotice.UseChanged m -> mandates.onUseChanged(m);
+      case RequestNotice.RecordRequested m -> {
+        node.custody.tell(
+            new CustodyActor.Take(new CustodyInput.RecordRequested(m.state(), m.view())));
+        yield Behaviors.same();
       }
-      return Behaviors.same();
-    } else if (notice instanceof RequestNotice.ConfigSigned m) {
-      node.distributor.tell(
-          new ConfigDistributor.Offer(m.record(), getContext().getSystem().ignoreRef()));
-      return Behaviors.same();
-    } else if (notice instanceof RequestNotice.LogFailed m) {
-      return halt(m.cause(), m.clients());
-    }
-    throw new IllegalStateException("no handler for " + notice.getClass());
+      case RequestNotice.DelegationUsed m -> {
+        if (delegationUses != null) {
+          delegationUses.tell(m.use());
+        }
+        yield Behaviors.same();
+      }
+      case RequestNotice.ConfigSigned m -> {
+        node.distributor.tell(
+            new ConfigDistributor.Offer(m.record(), getContext().getSystem().ignoreRef()));
+        yield Behaviors.same();
+      }
+      case RequestNotice.LogFailed m -> halt(m.cause(), m.clients());
+      default -> throw new IllegalStateException("no handler for " + notice.getClass());
+    };
   }
 
   private Behavior<Message> onDistributorNotice(ConfigDistributor.Notice notice) {

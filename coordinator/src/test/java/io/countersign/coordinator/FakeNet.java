@@ -135,7 +135,7 @@ public final class FakeNet implements Outbox, AutoCloseable {
             : agents.get(to).answer((AgentProtocol) question);
     for (WireMessage answer : answers) {
       long millis = delays.getOrDefault(to, Duration.ZERO).toMillis();
-      ScheduledFuture<?> unused =
+      ScheduledFuture<?> _ =
           threads.get(to).schedule(() -> answer(to, answer), millis, TimeUnit.MILLISECONDS);
     }
   }

@@ -89,7 +89,7 @@ final class SourceGraph {
       // Messages are decoded by reflection over the permitted subtypes.
       if (type.isInterface()) {
         type.getSubclasses().stream()
-            .filter(unused -> text.contains("sealed interface " + type.getSimpleName()))
+            .filter(_ -> text.contains("sealed interface " + type.getSimpleName()))
             .forEach(subtype -> refers.add(topLevel(subtype)));
       }
     }

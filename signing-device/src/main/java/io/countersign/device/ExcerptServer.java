@@ -39,7 +39,7 @@ final class ExcerptServer {
     } else if (!places.tryAcquire()) {
       reply.accept(LogExcerpt.Signed.none(LogExcerpt.Signed.BUSY));
     } else {
-      var unused =
+      var _ =
           CompletableFuture.supplyAsync(() -> read(ask.question()), thread)
               .exceptionally(failure ->
                   LogExcerpt.Signed.none(

@@ -452,7 +452,7 @@ public final class ShareVault implements AutoCloseable {
    * @param opened a vault with the same engine; the caller must not use or close it afterwards
    */
   public void arm(ShareVault opened) {
-    if (opened.engine != engine) {
+    if (!opened.engine.equals(engine)) {
       throw new IllegalArgumentException("the shares are in another engine");
     }
     replace(opened.content, false);

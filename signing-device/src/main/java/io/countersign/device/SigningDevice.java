@@ -440,31 +440,27 @@ public final class SigningDevice {
   }
 
   private void carryOut(Effect effect) {
-    if (effect instanceof Effect.Send send) {
-      front.tell(new DeviceFront.Answer(send.to(), send.message()));
-    } else if (effect instanceof Effect.Compute compute) {
-      jobs.start(compute.job());
-    } else if (effect instanceof Effect.ExpectProof expected) {
-      jobs.workAhead(expected);
-    } else if (effect instanceof Effect.Report report) {
-      front.tell(new DeviceFront.Answer(report.to(), report(report)));
-    } else if (effect instanceof Effect.TellHead tell) {
-      DeviceProtocol told = new DeviceProtocol.HeadTold(speaker.state(head, monotonic()));
-      front.tell(new DeviceFront.Answer(tell.to(), told));
-    } else if (effect instanceof Effect.Fault fault) {
-      front.tell(new DeviceFront.Faulted(fault.of()));
-    } else if (effect instanceof Effect.ApplyConfig obey) {
-      records.obey(obey.next());
-      reloadShares();
-      unlocking.settle();
-      resharing.tick();
-      if (backlog.next().isPresent()) {
-        context.getSelf().tell(new RecordApplied());
+    switch (effect) {
+      case Effect.Send send -> front.tell(new DeviceFront.Answer(send.to(), send.message()));
+      case Effect.Compute compute -> jobs.start(compute.job());
+      case Effect.ExpectProof expected -> jobs.workAhead(expected);
+      case Effect.Report report -> front.tell(new DeviceFront.Answer(report.to(), report(report)));
+      case Effect.TellHead tell -> {
+        DeviceProtocol told = new DeviceProtocol.HeadTold(speaker.state(head, monotonic()));
+        front.tell(new DeviceFront.Answer(tell.to(), told));
       }
-    } else if (effect instanceof Effect.Note note) {
-      log(note);
-    } else {
-      throw new IllegalStateException("no handler for " + effect.getClass().getName());
+      case Effect.Fault fault -> front.tell(new DeviceFront.Faulted(fault.of()));
+      case Effect.ApplyConfig obey -> {
+        records.obey(obey.next());
+        reloadShares();
+        unlocking.settle();
+        resharing.tick();
+        if (backlog.next().isPresent()) {
+          context.getSelf().tell(new RecordApplied());
+        }
+      }
+      case Effect.Note note -> log(note);
+      default -> throw new IllegalStateException("no handler for " + effect.getClass().getName());
     }
   }
 

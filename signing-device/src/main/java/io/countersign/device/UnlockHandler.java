@@ -54,20 +54,25 @@ final class UnlockHandler {
    * @param reply is called once, on any thread
    */
   boolean answer(DeviceProtocol message, AttemptLedger ledger, Consumer<DeviceProtocol> reply) {
-    if (message instanceof DeviceProtocol.AskLocks ask) {
-      settle();
-      reply.accept(report(ask.known()));
-    } else if (message instanceof DeviceProtocol.Unlock unlock) {
-      try {
-        take(unlock, ledger, reply);
-      } catch (RuntimeException refused) {
-        reply.accept(Unlocking.none(unlock.request(), reason(refused)));
+    switch (message) {
+      case DeviceProtocol.AskLocks ask -> {
+        settle();
+        reply.accept(report(ask.known()));
       }
-    } else if (message instanceof DeviceProtocol.Relock relock) {
-      locks.all().forEach(lock -> lock.end(relock.request()));
-      reply.accept(Unlocking.none(relock.request(), ""));
-    } else {
-      return false;
+      case DeviceProtocol.Unlock unlock -> {
+        try {
+          take(unlock, ledger, reply);
+        } catch (RuntimeException refused) {
+          reply.accept(Unlocking.none(unlock.request(), reason(refused)));
+        }
+      }
+      case DeviceProtocol.Relock relock -> {
+        locks.all().forEach(lock -> lock.end(relock.request()));
+        reply.accept(Unlocking.none(relock.request(), ""));
+      }
+      default -> {
+        return false;
+      }
     }
     return true;
   }
@@ -164,7 +169,7 @@ final class UnlockHandler {
     require(
         document.ring().equals(ring.genesis().hex()) && document.devices().contains(setup.device()),
         "the request does not name this device of this ring");
-    List<String> unused =
+    List<String> _ =
         new QuorumCheck(ring, ring.party(setup.device()).orElseThrow(), approvalsMax)
             .with(ledger::requireUnrevoked)
             .require(request, unlock.approvals(), setup.now());

@@ -12,7 +12,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.interfaces.RSAPublicKey;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,7 +34,7 @@ record AdoptedCard(
   private static final int VERSION = 1;
 
   static AdoptedCard of(String name, String token, TokenKey signature, TokenKey agreement) {
-    RSAPublicKey unused = RecordKeys.card(name, signature.spki());
+    var _ = RecordKeys.card(name, signature.spki());
     return new AdoptedCard(
         VERSION,
         TYPE,

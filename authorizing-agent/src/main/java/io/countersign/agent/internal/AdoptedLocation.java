@@ -135,7 +135,7 @@ public final class AdoptedLocation implements CardLocation {
     requireFree(name);
     ApproverCard opened = open(name, pin);
     try {
-      byte[] unused = opened.sign(AdoptedCard.TYPE.getBytes(StandardCharsets.US_ASCII));
+      var _ = opened.sign(AdoptedCard.TYPE.getBytes(StandardCharsets.US_ASCII));
       requireAgreement(opened.agreement().orElseThrow());
       CardFile.writeOnce(path, card.encoded());
       return opened;

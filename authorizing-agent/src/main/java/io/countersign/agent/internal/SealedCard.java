@@ -110,7 +110,7 @@ record SealedCard(
     }
     byte[] json = text.replaceFirst("^\uFEFF", "").getBytes(StandardCharsets.UTF_8);
     try {
-      int unused = Json.version("card", json, VERSION);
+      var _ = Json.version("card", json, VERSION);
     } catch (EvidenceException later) {
       throw new CardException(file + " is a newer " + later.getMessage(), later);
     }

@@ -86,7 +86,7 @@ record TokenKey(String id, String label, Optional<PublicKey> key) {
   /** Parses a SubjectPublicKeyInfo in hex, and validates its point. */
   static PublicKey p256(String spki) throws GeneralSecurityException {
     byte[] encoded = HEX.parseHex(spki);
-    IdentityPublicKey unused = IdentityPublicKey.fromSpki(encoded);
+    var _ = IdentityPublicKey.fromSpki(encoded);
     return KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(encoded));
   }
 

@@ -29,33 +29,8 @@ final class TokenSession {
   static final String AGREEMENT = ".agreement";
 
   /** Only the ECDH result may be read. Each private key has one use. */
-  private static final String CONFIGURATION =
-      """
-      --name = countersign
-      library = "%s"
-      slot = %d
-      attributes(generate, CKO_PRIVATE_KEY, *) = {
-        CKA_TOKEN = true
-        CKA_PRIVATE = true
-        CKA_SENSITIVE = true
-        CKA_EXTRACTABLE = false
-        CKA_DECRYPT = false
-        CKA_UNWRAP = false
-      }
-      attributes(generate, CKO_PRIVATE_KEY, CKK_RSA) = {
-        CKA_SIGN = true
-      }
-      attributes(generate, CKO_PRIVATE_KEY, CKK_EC) = {
-        CKA_SIGN = false
-        CKA_DERIVE = true
-      }
-      attributes(generate, CKO_SECRET_KEY, CKK_GENERIC_SECRET) = {
-        CKA_SENSITIVE = false
-        CKA_EXTRACTABLE = true
-      }
-      """;
-
   private final AuthProvider provider;
+
   private final KeyStore store;
   private final Function<Exception, CardException> explain;
 
@@ -72,7 +47,34 @@ final class TokenSession {
       bytes[i] = (char) (pin[i] & 0xff);
     }
     try {
-      provider = (AuthProvider) sun.configure(CONFIGURATION.formatted(uri.modulePath(), slot));
+      provider =
+          (AuthProvider)
+              sun.configure(
+                  """
+                  --name = countersign
+                  library = "%s"
+                  slot = %d
+                  attributes(generate, CKO_PRIVATE_KEY, *) = {
+                    CKA_TOKEN = true
+                    CKA_PRIVATE = true
+                    CKA_SENSITIVE = true
+                    CKA_EXTRACTABLE = false
+                    CKA_DECRYPT = false
+                    CKA_UNWRAP = false
+                  }
+                  attributes(generate, CKO_PRIVATE_KEY, CKK_RSA) = {
+                    CKA_SIGN = true
+                  }
+                  attributes(generate, CKO_PRIVATE_KEY, CKK_EC) = {
+                    CKA_SIGN = false
+                    CKA_DERIVE = true
+                  }
+                  attributes(generate, CKO_SECRET_KEY, CKK_GENERIC_SECRET) = {
+                    CKA_SENSITIVE = false
+                    CKA_EXTRACTABLE = true
+                  }
+                  """
+                      .formatted(uri.modulePath(), slot));
       store = KeyStore.getInstance("PKCS11", provider);
       store.load(null, bytes);
     } catch (GeneralSecurityException

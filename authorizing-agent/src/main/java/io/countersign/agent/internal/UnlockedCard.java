@@ -97,7 +97,7 @@ final class UnlockedCard implements ApproverCard {
     @Override
     public byte[] sharedSecret(ECPublicKey peer) {
       // A token may not check that the point is on the curve, and would then leak its key.
-      IdentityPublicKey unused = IdentityPublicKey.fromSpki(peer.getEncoded());
+      var _ = IdentityPublicKey.fromSpki(peer.getEncoded());
       PrivateKeys open = keys();
       try {
         return open.agree(peer);

@@ -41,20 +41,8 @@ public record Database(String url, String user, String password, String life) {
    * wait for the disk, and has the server end a session that is cut off or frozen, so that it does
    * not keep the others waiting.
    */
-  private static final String SESSION_SETUP =
-      """
-      SELECT set_config('countersign.life', '%s', false),
-        set_config('synchronous_commit',
-          replace(current_setting('synchronous_commit'), 'off', 'on'), false),
-        set_config('idle_in_transaction_session_timeout', '3000', false),
-        set_config('lock_timeout', '4000', false),
-        set_config('tcp_keepalives_idle', '5', false),
-        set_config('tcp_keepalives_interval', '2', false),
-        set_config('tcp_keepalives_count', '3', false),
-        set_config('tcp_user_timeout', '11000', false)
-      """;
-
   private static final int VERSION = 1;
+
   private static final Duration CONNECT = Duration.ofSeconds(3);
 
   /** Key of the advisory lock that lets only one starting coordinator create the tables. */
@@ -97,7 +85,18 @@ public record Database(String url, String user, String password, String life) {
 
   /** The statement to run on each new connection. */
   String sessionSetup() {
-    return SESSION_SETUP.formatted(life.replace("'", "''"));
+    return """
+    SELECT set_config('countersign.life', '%s', false),
+      set_config('synchronous_commit',
+        replace(current_setting('synchronous_commit'), 'off', 'on'), false),
+      set_config('idle_in_transaction_session_timeout', '3000', false),
+      set_config('lock_timeout', '4000', false),
+      set_config('tcp_keepalives_idle', '5', false),
+      set_config('tcp_keepalives_interval', '2', false),
+      set_config('tcp_keepalives_count', '3', false),
+      set_config('tcp_user_timeout', '11000', false)
+    """
+        .formatted(life.replace("'", "''"));
   }
 
   /** Returns the JDBC driver properties for every connection. */

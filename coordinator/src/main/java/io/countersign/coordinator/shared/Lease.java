@@ -163,7 +163,7 @@ public final class Lease implements AutoCloseable {
     // A shared lock, so that standbys do not mistake each other for the holder.
     boolean gone = lock(session, "pg_try_advisory_lock_shared", row.epoch());
     if (gone) {
-      boolean unused = lock(session, "pg_advisory_unlock_shared", row.epoch());
+      var _ = lock(session, "pg_advisory_unlock_shared", row.epoch());
     }
     return gone;
   }

@@ -77,7 +77,7 @@ public final class ApproverClient implements AutoCloseable {
       ApproverCard opened = Cards.locate(card).open("", pin);
       try {
         CardConnection connection = new CardConnection(file, cache, opened, listener::progress);
-        Approver unused = Approver.over(connection, opened);
+        var _ = Approver.over(connection, opened);
         return new ApproverClient(opened, connection, listener);
       } catch (RuntimeException | InterruptedException e) {
         opened.close();

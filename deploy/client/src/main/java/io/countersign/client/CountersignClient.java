@@ -118,7 +118,7 @@ public final class CountersignClient implements AutoCloseable {
   public SigningResult sign(
       String key, String name, InputStream document, SignatureAlgorithm algorithm, Duration wait)
       throws IOException, InterruptedException {
-    KeyType unused = typeOf(key); // An unknown key fails before the document is read.
+    var _ = typeOf(key); // An unknown key fails before the document is read.
     DocumentDigests read = DocumentDigests.read(document, RawSubject.hashes(algorithm));
     return access.refreshAndSign(
         key,

@@ -169,7 +169,7 @@ final class SmallCluster {
                       Map.of(NAME, AddressFromURIString.parse("akka://" + NAME + "@" + receiver))),
                   "post"));
       SealedEnvelope message = message();
-      Cancellable unused =
+      Cancellable _ =
           context
               .getSystem()
               .scheduler()

@@ -37,7 +37,7 @@ final class SmallJournal {
         ActorSystem.create(new Remembering(), NAME, BootstrapSetup.create(config));
     try {
       // The system's only actor fails to recover, which terminates the system.
-      Object unused =
+      var _ =
           system
               .getWhenTerminated()
               .toCompletableFuture()

@@ -39,7 +39,7 @@ class Trial {
   private final RequestOnBench coordinator;
   private final Map<String, DeviceOnBench> devices = new HashMap<>();
   private final PriorityQueue<Event> events =
-      new PriorityQueue<>(Comparator.comparing(Event::at).thenComparing(Event::order));
+      new PriorityQueue<>(Comparator.comparing(Event::at).thenComparingLong(Event::order));
   private final List<String> faults = new ArrayList<>();
   private Instant now = Stage.START;
   private long order;

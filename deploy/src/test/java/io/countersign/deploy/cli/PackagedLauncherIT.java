@@ -98,14 +98,17 @@ class PackagedLauncherIT {
     Path launcher = home.resolve("bin/countersign");
     Path setsid = Files.writeString(home.resolve("bin/setsid"), "#!/bin/sh\necho \"$*\"\n");
     assertThat(setsid.toFile().setExecutable(true)).isTrue();
-    String asRootOnASite =
+
+    Files.writeString(
+        launcher,
         """
         cd '%1$s/theirs' && PATH='%1$s/bin':$PATH
         id() { echo 0; }
         stat() { case $* in */var/lib/countersign) echo countersign ;; *) echo root ;; esac; }
         namei() { command namei "$@" | sed 's/d .* theirs$/d countersign countersign theirs/'; }
-        """;
-    Files.writeString(launcher, asRootOnASite.formatted(home) + Files.readString(launcher));
+        """
+                .formatted(home)
+            + Files.readString(launcher));
 
     for (String folder : List.of("fra", home + "/indirect")) {
       assertThat(run("C", "node run --conf " + folder + "/node.conf"))

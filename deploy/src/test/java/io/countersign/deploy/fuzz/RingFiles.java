@@ -47,13 +47,6 @@ final class RingFiles {
       version = 1
       rules = [ { requesters = [build], keys = [main], purposes = [document], names = ["app-*"], per-hour = 20 } ]
       """;
-  private static final String KEYS =
-      """
-      version = 2
-      ring = %s
-      lead = device-1
-      keys = [ { name = ca, purposes = [ x509, crl ], bits = 3072, threshold = 2, quorum = 2, modes = [ parallel ], devices = [ device-1, device-2, device-3 ] } ]
-      """;
 
   private RingFiles() {}
 
@@ -88,7 +81,13 @@ final class RingFiles {
         "further-keys",
         settings(
             file -> FurtherKeysReader.read(file, ring, "00".repeat(16), Scene.NOW),
-            KEYS.formatted(ring.name())));
+            """
+            version = 2
+            ring = %s
+            lead = device-1
+            keys = [ { name = ca, purposes = [ x509, crl ], bits = 3072, threshold = 2, quorum = 2, modes = [ parallel ], devices = [ device-1, device-2, device-3 ] } ]
+            """
+                .formatted(ring.name())));
     parts.put(
         "enrolment-file",
         Part.file(

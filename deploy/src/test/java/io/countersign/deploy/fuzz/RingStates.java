@@ -34,6 +34,6 @@ final class RingStates {
 
   /** Encodes the ring again, to reach the parts that are parsed on first use. */
   private static void read(byte[] state) {
-    byte[] unused = RingState.encode(RingState.decodeTrusted(state));
+    var _ = RingState.encode(RingState.decodeTrusted(state));
   }
 }

@@ -23,7 +23,6 @@ import io.countersign.client.ClientException;
 import io.countersign.client.FileFormat;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
-import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.Batches;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.PreparedRequest;
@@ -466,7 +465,7 @@ class ListSigningIT {
     ReleaseRequests wrong = twoBatches("document", "signing.conf.pending");
     List<Reply> approved = approval(wrong);
     assertThatThrownBy(() -> sign(list(RULES))).hasMessageContaining("delete");
-    Answer unused = ring.access.submitter().cancel(approved.get(1).id());
+    var _ = ring.access.submitter().cancel(approved.get(1).id());
     assertThat(sign(list(RULES)).release()).isNotEqualTo(wrong.id());
     assertThat(verify(list(RULES)).failure()).isEmpty();
     assertFirstIsCancelled(wrong);
@@ -475,7 +474,7 @@ class ListSigningIT {
   @Test
   void aCancelledBatchGivesWayToAnother() throws Exception {
     PreparedRequest wrong = batchOf("wrong", "");
-    Batches.Result unused =
+    Batches.Result _ =
         Batches.run(
             ring.access,
             wrong.request(),

@@ -173,7 +173,7 @@ final class UnwrapRing implements Unwrapping.Calls {
 
   @Override
   public Answer run(SignedRequest request, Octets content, Duration wait) {
-    SignedRequest unused = Admission.check(request.jws().text(), Optional.of(content), ring, now);
+    var _ = Admission.check(request.jws().text(), Optional.of(content), ring, now);
     RequestOnBench coordinator =
         requests.computeIfAbsent(request.id().hex(), id -> new RequestOnBench(ring));
     devices.forEach((name, one) -> coordinator.probed(one.state(1), !down.contains(name), now));

@@ -208,11 +208,13 @@ class WholeReleaseIT {
 
   @Test
   void anIndexVouchesForADigestOnlyAtItsOwnPath() throws Exception {
-    String stanza = "Package: %1$s%nFilename: pool/%1$s.deb%nSHA256: %2$s%n%n";
+
     StringBuilder packages = new StringBuilder();
     for (String name : List.of("a", "b")) {
       release.write("signed/pool/" + name + ".deb", name.getBytes(UTF_8));
-      packages.append(stanza.formatted(name, Octets.of(name.getBytes(UTF_8)).sha256().hex()));
+      packages.append(
+          "Package: %1$s%nFilename: pool/%1$s.deb%nSHA256: %2$s%n%n"
+              .formatted(name, Octets.of(name.getBytes(UTF_8)).sha256().hex()));
     }
     release.write("signed/Packages", packages.toString().getBytes(UTF_8));
     String line = Octets.of(release.read("signed/Packages")).sha256().hex() + "  Packages\n";

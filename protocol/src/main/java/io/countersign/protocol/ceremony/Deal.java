@@ -150,7 +150,7 @@ public final class Deal {
       this.dealt.put(key.name(), given);
       if (given.minisignId() != null) {
         // The metadata checks the id, and a failure here names the lead.
-        KeyRecord unused = keyRecord(key);
+        var _ = keyRecord(key);
       }
     }
   }

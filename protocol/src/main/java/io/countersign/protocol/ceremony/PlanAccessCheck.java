@@ -152,7 +152,7 @@ final class PlanAccessCheck {
         "temporary certificates must be valid for %d to %d hours"
             .formatted(SHORTEST.toHours(), LONGEST.toHours()));
     try {
-      Optional<Enrolment> unused = access.administratorCard();
+      var _ = access.administratorCard();
     } catch (EvidenceException e) {
       problems.accept("the enrolment of the administrator: " + e.getMessage());
     }

@@ -76,7 +76,7 @@ final class FixedBases {
   }
 
   private Entry used(Base base) {
-    Entry entry = entries.computeIfAbsent(base, unused -> new Entry());
+    Entry entry = entries.computeIfAbsent(base, _ -> new Entry());
     entry.uses++;
     if (entries.size() > KEPT) {
       entries.remove(entries.keySet().iterator().next());

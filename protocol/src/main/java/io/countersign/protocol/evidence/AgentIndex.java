@@ -63,7 +63,7 @@ final class AgentIndex {
     Map<String, Ring.Agent> bySerial = new HashMap<>();
     for (Ring.Agent agent : registrations) {
       if (approvers.contains(agent.name())) {
-        List<Ring.Agent> own = checked.computeIfAbsent(agent.name(), unused -> new ArrayList<>(1));
+        List<Ring.Agent> own = checked.computeIfAbsent(agent.name(), _ -> new ArrayList<>(1));
         check(agent, bySerial.putIfAbsent(agent.serial(), agent), own);
         own.add(agent);
         firsts.putIfAbsent(agent.name(), agent);

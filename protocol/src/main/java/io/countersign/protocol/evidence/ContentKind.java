@@ -47,7 +47,7 @@ public enum ContentKind {
   public static ContentKind of(byte[] content) {
     if (SshCertificate.resembles(content)) {
       try {
-        SshCertificate unused = SshCertificate.parse(content);
+        var _ = SshCertificate.parse(content);
         return SSH;
       } catch (IllegalArgumentException malformed) {
         return UNREADABLE;

@@ -159,7 +159,7 @@ public record Enrolment(
     if (CardSignature.isIn(text)) {
       CardSignature.verify(jws, CardSignature.key(enrolment.chain()), enrolment.name());
     }
-    Octets unused = RecordKeys.agreement(enrolment.name(), enrolment.agreementKey());
+    var _ = RecordKeys.agreement(enrolment.name(), enrolment.agreementKey());
     return enrolment;
   }
 

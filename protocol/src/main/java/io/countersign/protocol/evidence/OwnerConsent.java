@@ -121,7 +121,7 @@ public final class OwnerConsent {
         needed.add(new OwnerConsent(before, key, next, changes.get(), reasons));
       }
     }
-    return needed;
+    return List.copyOf(needed);
   }
 
   /**
@@ -239,7 +239,7 @@ public final class OwnerConsent {
             .changes()
             .applyTo(before.configuration(), RingSuccession.following(before, before.record));
     int version = versionFor(before, next);
-    RingView unused = before.next(next, Octets.of(octets).sha256(), version);
+    var _ = before.next(next, Octets.of(octets).sha256(), version);
     return needed(before, next, version).stream()
         .filter(consent -> Arrays.equals(octets, consent.unsigned().octets()))
         .findFirst()

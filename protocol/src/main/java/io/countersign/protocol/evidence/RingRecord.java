@@ -125,7 +125,7 @@ public record RingRecord(
         return this;
       }
       List<String> rights = new ArrayList<>(keys);
-      boolean unused = may ? rights.add(key) : rights.remove(key);
+      var _ = may ? rights.add(key) : rights.remove(key);
       return new AgentEntry(name, device, node, userKey, notAfter, revoked, rights);
     }
   }

@@ -54,7 +54,7 @@ final class Widening {
                   && old.userKey().equals(right.userKey()))) {
         for (String key : requester.keys()) {
           clauses
-              .computeIfAbsent(key, unused -> new ArrayList<>())
+              .computeIfAbsent(key, _ -> new ArrayList<>())
               .add(
                   "a card of %s may request as %s".formatted(requester.person(), requester.name()));
         }

@@ -88,7 +88,7 @@ record ReplayStart(int segment, LogHead before, long remembered) {
                 ? Optional.of(new ReplayStart(segment, before, line.end))
                 : Optional.empty();
           }
-          List<LogRecord> unused = chain.takeBatch();
+          var _ = chain.takeBatch();
         } else if (!record.isSnapshot() || record.at().isAfter(now)) {
           return Optional.empty();
         }

@@ -83,7 +83,7 @@ public final class FrostNonces implements AutoCloseable {
       new HeaderCheck(record)
           .checkSigners(commitments.keySet().stream().sorted().toList(), Enc.NONE);
       Map<Integer, Octets> others = new HashMap<>(commitments);
-      if (!commitment().equals(others.remove(share.device()))) {
+      if (!others.remove(share.device(), commitment())) {
         throw new CheckFailed("votes", "the list lacks this device's own commitment");
       }
       Map<Integer, NonceCommitment> list = decode(others);

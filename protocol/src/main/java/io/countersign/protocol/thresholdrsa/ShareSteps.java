@@ -124,7 +124,7 @@ public final class ShareSteps implements AutoCloseable {
 
   /** Computes a partial signature from the encoded message. */
   public void partial() {
-    BigInteger unused = raised();
+    var _ = raised();
   }
 
   private BigInteger raised() {
@@ -133,12 +133,12 @@ public final class ShareSteps implements AutoCloseable {
 
   /** Precomputes a proof nonce, as an idle device does. */
   public void prepare() {
-    boolean unused = share.prepareProof(record, engine);
+    var _ = share.prepareProof(record, engine);
   }
 
   /** Creates a proof without verifying it. */
   public void proof() {
-    ProofOfCorrectness unused =
+    ProofOfCorrectness _ =
         statement.make(
             share.secret(0), octets -> share.nonces(record, engine).draw(share.secret(0), octets));
   }

@@ -310,7 +310,7 @@ class DifferentialIT {
   void aNonceOfAnotherEngineIsRefused() {
     for (SecretArithmetic engine : engines) {
       for (SecretArithmetic other : engines) {
-        if (engine == other) {
+        if (engine.equals(other)) {
           continue;
         }
         try (SecretInteger share = engine.load(new byte[] {7}, 8);

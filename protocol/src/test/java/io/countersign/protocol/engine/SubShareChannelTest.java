@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SubShareChannelTest {
   private static final Octets HEADER = Octets.EMPTY.sha256();
 
-  private record Run(
+  record Run(
       SharedKey key,
       ResharePlan plan,
       SubShares dealt,

@@ -93,7 +93,7 @@ class AffectedKeysTest extends PeopleRingFixture {
             policy.with(machine("ada")),
             policy.with(new AccessPolicy.Requester(TestRing.VISITOR, "", List.of())),
             policy.withClasses(List.of(new AccessPolicy.LocalClass("staff", "device-1", 2, BOTH))),
-            policy.delegations(unused -> Delegations.NONE))
+            policy.delegations(_ -> Delegations.NONE))
         .forEach(other -> all.add(content(parties, agents, other)));
     return all;
   }

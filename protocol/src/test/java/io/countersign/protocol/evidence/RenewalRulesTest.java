@@ -128,11 +128,11 @@ class RenewalRulesTest extends PeopleRingFixture {
   }
 
   private List<AgentEntry> with(AgentEntry changed) {
-    return Rings.change(last.agents(), card::equals, unused -> changed);
+    return Rings.change(last.agents(), card::equals, _ -> changed);
   }
 
   private List<PartyEntry> with(PartyEntry changed) {
-    return Rings.change(last.parties(), device::equals, unused -> changed);
+    return Rings.change(last.parties(), device::equals, _ -> changed);
   }
 
   private static <T> List<T> plus(List<T> all, T one) {

@@ -26,11 +26,11 @@ class SuccessionChecksTest {
   private static final int OPEN = AccessPolicy.RECORD_VERSION;
 
   private static RingRecord party(PartyEntry was, PartyEntry is) {
-    return with(NEXT, "parties", Rings.change(LAST.parties(), was::equals, unused -> is));
+    return with(NEXT, "parties", Rings.change(LAST.parties(), was::equals, _ -> is));
   }
 
   private static RingRecord agent(AgentEntry is) {
-    return with(NEXT, "agents", Rings.change(LAST.agents(), AGENT::equals, unused -> is));
+    return with(NEXT, "agents", Rings.change(LAST.agents(), AGENT::equals, _ -> is));
   }
 
   private static RingRecord key(KeyEntry is) {

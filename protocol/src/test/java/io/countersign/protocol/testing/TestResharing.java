@@ -75,9 +75,9 @@ public final class TestResharing {
   /** Returns a share of any epoch. The caller must not close it. */
   public KeyShare share(String key, PublicRecord sharing, int index) {
     return shares
-        .computeIfAbsent(sharing.keyId(), unused -> new HashMap<>())
+        .computeIfAbsent(sharing.keyId(), _ -> new HashMap<>())
         .computeIfAbsent(
-            index, unused -> made.dealing(key).share(sharing.family(), index).load(Engines.best()));
+            index, _ -> made.dealing(key).share(sharing.family(), index).load(Engines.best()));
   }
 
   /** Returns the rows that a device received in a {@link #run}. The caller must not close them. */
@@ -106,7 +106,7 @@ public final class TestResharing {
       List<SecretList> parts = dealt.stream().map(one -> one.of(device.index())).toList();
       SecretList sum = resharing.share(next, device.index(), parts);
       parts.forEach(SecretList::close);
-      rows.computeIfAbsent(next.keyId(), unused -> new HashMap<>()).put(device.index(), sum);
+      rows.computeIfAbsent(next.keyId(), _ -> new HashMap<>()).put(device.index(), sum);
       held.put(device.index(), KeyShare.of(next, device.index(), sum.secrets()));
       byte[] signed = order.acknowledgement(metadata, device.name()).toByteArray();
       acknowledgements.put(device.name(), Octets.of(identity(device.name()).sign(signed)));

@@ -141,20 +141,19 @@ final class Simulation {
   private void carryOut(TableStep step) {
     state = step.state();
     for (TableEffect effect : step.effects()) {
-      if (effect instanceof TableEffect.Append record) {
-        lines.add(record.line());
-        recorded = Optional.of(Said.read(record.text()).kind());
-        if (dies.test(Plan.TABLE, ++tableSteps)) {
-          startTable();
-          return;
+      switch (effect) {
+        case TableEffect.Append record -> {
+          lines.add(record.line());
+          recorded = Optional.of(Said.read(record.text()).kind());
+          if (dies.test(Plan.TABLE, ++tableSteps)) {
+            startTable();
+            return;
+          }
+          seats.values().forEach(seat -> toSeat(seat, record.text()));
         }
-        seats.values().forEach(seat -> toSeat(seat, record.text()));
-      } else if (effect instanceof TableEffect.Refuse refuse) {
-        refused.add(refuse.fault());
-      } else if (effect instanceof TableEffect.Stop stop) {
-        tableStopped = Optional.of(stop.fault());
-      } else {
-        tableFinished = true;
+        case TableEffect.Refuse refuse -> refused.add(refuse.fault());
+        case TableEffect.Stop stop -> tableStopped = Optional.of(stop.fault());
+        default -> tableFinished = true;
       }
     }
   }

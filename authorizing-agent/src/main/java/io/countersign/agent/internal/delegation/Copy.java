@@ -48,7 +48,7 @@ record Copy(
           "delegation:stored", "a copy's serial must be 16 bytes in lower-case hex");
     }
     if (!certificate.isEmpty()) {
-      DelegationCertificate unused = DelegationCertificate.read(certificate);
+      var _ = DelegationCertificate.read(certificate);
     }
   }
 

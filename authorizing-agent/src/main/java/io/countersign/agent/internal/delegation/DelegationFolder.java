@@ -164,7 +164,7 @@ final class DelegationFolder {
   }
 
   private static void delete(Path file) {
-    boolean unused = io(() -> Files.deleteIfExists(file));
+    boolean _ = io(() -> Files.deleteIfExists(file));
   }
 
   private static <T> T io(Io<T> step) {

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -137,8 +136,7 @@ record VerifiedStatement(
   }
 
   private void check(OwnHand hand) {
-    Map<String, List<String>> unused =
-        hand.predecessors(signed.id(), matter.request(), content(), matter.chains());
+    var _ = hand.predecessors(signed.id(), matter.request(), content(), matter.chains());
   }
 
   private @Nullable Octets content() {

@@ -108,7 +108,7 @@ public final class HeldCard implements ApproverCard {
   public static void unlock(
       HeldTransport transport, String node, String serial, List<String> statements) {
     byte[] message = Json.write(new UnlockStatement.All(statements));
-    HeldAnswer unused = ask(transport, node, HeldCall.plain(HeldCall.UNLOCK, serial, message));
+    var _ = ask(transport, node, HeldCall.plain(HeldCall.UNLOCK, serial, message));
   }
 
   @Override
@@ -123,7 +123,7 @@ public final class HeldCard implements ApproverCard {
 
   /** Has a node check the PIN, which also confirms a PIN change. */
   public void verifyPin() {
-    byte[] unused = use(HeldCall.VERIFY, new byte[0]);
+    var _ = use(HeldCall.VERIFY, new byte[0]);
   }
 
   @Override
@@ -149,7 +149,7 @@ public final class HeldCard implements ApproverCard {
     if (known.isEmpty()) {
       throw new CardException("none of " + nodes + " has a copy of the key of " + name());
     }
-    byte[] unused = use(HeldCall.VERIFY, new byte[0], known);
+    var _ = use(HeldCall.VERIFY, new byte[0], known);
     return preferred;
   }
 
@@ -172,7 +172,7 @@ public final class HeldCard implements ApproverCard {
     byte[] parcel = use(HeldCall.EXPORT, Json.write(new Setup.Export(node, setup.hash())));
     byte[] message =
         Json.write(new Setup.Import(name(), read(preferred, parcel, Setup.Parcel.class), setup));
-    HeldAnswer unused = ask(transport, node, HeldCall.plain(HeldCall.IMPORT, serial(), message));
+    var _ = ask(transport, node, HeldCall.plain(HeldCall.IMPORT, serial(), message));
     card = card.with(copy);
     store.update(stored -> stored.with(copy));
   }

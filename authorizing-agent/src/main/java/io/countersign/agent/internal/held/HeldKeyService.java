@@ -323,7 +323,7 @@ public final class HeldKeyService {
   private Use permitted(HeldCall call, StoredKey stored) {
     Ring ring = parts.ring();
     if (ring.hasListed(stored.publicKey())) {
-      Ring.Agent unused = HeldKeyRules.requireHeldAt(ring, stored.name(), parts.node());
+      var _ = HeldKeyRules.requireHeldAt(ring, stored.name(), parts.node());
     }
     byte[] message = call.message().toByteArray();
     String hash = call.message().sha256().hex();

@@ -80,7 +80,7 @@ final class Intake {
                 .map(opened -> new ClearKey(agent.name(), opened))
                 .orElseThrow(() ->
                     new EvidenceException("held:copy", "the copy is for another node or card"))) {
-      byte[] unused = key.sign(context.toByteArray());
+      var _ = key.sign(context.toByteArray());
       return store(key, given.setup());
     } catch (IllegalStateException e) {
       throw new EvidenceException("held:copy", "the copy is not the enrolled key");

@@ -80,7 +80,7 @@ public record Body(OptionalLong length, BodySource source) {
       takeArrived();
       if (!result.isDone()) {
         // The copy completes with the result, which cancels its timer.
-        var unused =
+        var _ =
             result
                 .copy()
                 .orTimeout(time.toMillis(), TimeUnit.MILLISECONDS)
@@ -101,7 +101,7 @@ public record Body(OptionalLong length, BodySource source) {
       while (!result.isDone()) {
         CompletableFuture<?> taken = pieces.next().thenAccept(this::take).exceptionally(this::fail);
         if (!taken.isDone()) {
-          var unused = taken.thenRun(this::takeArrived);
+          var _ = taken.thenRun(this::takeArrived);
           return;
         }
       }

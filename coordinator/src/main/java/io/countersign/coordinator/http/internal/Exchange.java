@@ -139,7 +139,7 @@ final class Exchange {
    */
   private void whenDone(CompletableFuture<?> stage, Runnable next) {
     Executor threads = stage.isDone() ? Runnable::run : in.getComponents().getExecutor();
-    var unused =
+    var _ =
         stage.handleAsync(
             (value, failure) -> {
               try {

@@ -119,7 +119,7 @@ final class MeteredSocket extends SocketChannelEndPoint {
 
   @Override
   protected void needsFillInterest() {
-    var unused = turn.thenRun(super::needsFillInterest);
+    var _ = turn.thenRun(super::needsFillInterest);
   }
 
   /**

@@ -63,7 +63,7 @@ final class ReplySender extends IteratingNestedCallback {
         ++piecesRequested % BodySource.MAX_IN_A_ROW == 0
             ? out.getRequest().getComponents().getExecutor()
             : Runnable::run;
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(pieces)
             .thenComposeAsync(BodySource::next, threads)
             .thenAccept(this::write)

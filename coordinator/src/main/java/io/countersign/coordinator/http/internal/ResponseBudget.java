@@ -52,7 +52,7 @@ public final class ResponseBudget {
     }
     begin(caller, length);
     Charged pieces = new Charged(response.body());
-    var unused =
+    var _ =
         pieces
             .closed
             .completeOnTimeout(true, READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)

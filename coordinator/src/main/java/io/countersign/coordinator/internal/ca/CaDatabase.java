@@ -258,7 +258,7 @@ public final class CaDatabase {
       Optional<CaEntry> finished = input.finishedSsh(signature);
       if (finished.isPresent()) {
         BigInteger serial = CertificateType.SSH.facts(finished.get().der()).serial();
-        CaEntry unused = store(input, CertificateType.SSH, serial, finished.get());
+        var _ = store(input, CertificateType.SSH, serial, finished.get());
       }
       return;
     }

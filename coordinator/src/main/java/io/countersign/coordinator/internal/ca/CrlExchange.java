@@ -119,7 +119,7 @@ public final class CrlExchange {
       lookUp(database -> database.crl(key).isPresent())
           .thenAccept(exists -> {
             if (exists) {
-              CompletionStage<Optional<Standing>> unused = compare(key, List.of());
+              var _ = compare(key, List.of());
             }
           });
     }

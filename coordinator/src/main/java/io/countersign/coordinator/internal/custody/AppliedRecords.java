@@ -94,7 +94,7 @@ final class AppliedRecords {
     promises.forEach((device, bound) -> {
       if (bound.length() > 0 && ring.swa().indexOf(device).isPresent()) {
         String document = new String(bound.toByteArray(), StandardCharsets.US_ASCII);
-        promised.computeIfAbsent(document, unused -> new ArrayList<>()).add(device);
+        promised.computeIfAbsent(document, _ -> new ArrayList<>()).add(device);
       }
     });
     return new RecordProgress(

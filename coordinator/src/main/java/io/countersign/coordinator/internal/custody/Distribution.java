@@ -157,30 +157,34 @@ final class Distribution {
 
   void on(Turn turn, Finding finding) {
     progress = turn.now();
-    if (finding instanceof CustodyInput.ValidDealing f) {
-      dealings.put(f.dealt().dealing().source(), f.dealt());
-      if (isDealt()) {
-        List<SignedDealing> all =
-            header.sources().stream().map(dealings::get).map(Dealt::dealing).toList();
-        compute(
-            turn, () -> new CustodyInput.NewSharing(run.sharing(all)), Distribution::inconsistent);
+    switch (finding) {
+      case CustodyInput.ValidDealing f -> {
+        dealings.put(f.dealt().dealing().source(), f.dealt());
+        if (isDealt()) {
+          List<SignedDealing> all =
+              header.sources().stream().map(dealings::get).map(Dealt::dealing).toList();
+          compute(
+              turn,
+              () -> new CustodyInput.NewSharing(run.sharing(all)),
+              Distribution::inconsistent);
+        }
       }
-    } else if (finding instanceof CustodyInput.NewSharing f) {
-      shared = f.shared();
-    } else if (finding instanceof CustodyInput.ValidTrials) {
-      tried = true;
-    } else if (finding instanceof CustodyInput.WrongSource f) {
-      devices.blame(turn, header.epoch(), f.device(), f.check());
-      failure = f.device() + " gave a wrong value (" + f.check() + ")";
-    } else if (finding instanceof CustodyInput.WrongTarget f) {
-      devices.blame(turn, header.epoch(), f.device(), f.check());
-      lose(f.device(), "gave a wrong value (" + f.check() + ")");
-    } else if (finding instanceof CustodyInput.Inconsistent f) {
-      // No check names the source, so the next run prefers others.
-      header.sources().forEach(devices::failed);
-      failure = f.reason();
-    } else {
-      throw new IllegalStateException("no handler for " + finding.getClass());
+      case CustodyInput.NewSharing f -> shared = f.shared();
+      case CustodyInput.ValidTrials _ -> tried = true;
+      case CustodyInput.WrongSource f -> {
+        devices.blame(turn, header.epoch(), f.device(), f.check());
+        failure = f.device() + " gave a wrong value (" + f.check() + ")";
+      }
+      case CustodyInput.WrongTarget f -> {
+        devices.blame(turn, header.epoch(), f.device(), f.check());
+        lose(f.device(), "gave a wrong value (" + f.check() + ")");
+      }
+      case CustodyInput.Inconsistent f -> {
+        // No check names the source, so the next run prefers others.
+        header.sources().forEach(devices::failed);
+        failure = f.reason();
+      }
+      default -> throw new IllegalStateException("no handler for " + finding.getClass());
     }
   }
 

@@ -22,18 +22,15 @@ final class EffectRunner {
 
   void run(List<RequestEffect> effects) {
     for (RequestEffect effect : effects) {
-      if (effect instanceof RequestEffect.ToDevice e) {
-        toDevice(e);
-      } else if (effect instanceof RequestEffect.ToAgents e) {
-        parts.channel().tell(new SecureChannel.Send(e.node(), e.message()));
-      } else if (effect instanceof RequestEffect.Compute e) {
-        compute(e);
-      } else if (effect instanceof RequestEffect.ApplyRecord e) {
-        parts.parent().tell(new RequestNotice.ConfigSigned(e.record()));
-      } else if (effect instanceof RequestEffect.Note e) {
-        context.getLog().warn("request {}: {}", id, e.text());
-      } else {
-        throw new IllegalStateException("no handler for " + effect.getClass());
+      switch (effect) {
+        case RequestEffect.ToDevice e -> toDevice(e);
+        case RequestEffect.ToAgents e ->
+            parts.channel().tell(new SecureChannel.Send(e.node(), e.message()));
+        case RequestEffect.Compute e -> compute(e);
+        case RequestEffect.ApplyRecord e ->
+            parts.parent().tell(new RequestNotice.ConfigSigned(e.record()));
+        case RequestEffect.Note e -> context.getLog().warn("request {}: {}", id, e.text());
+        default -> throw new IllegalStateException("no handler for " + effect.getClass());
       }
     }
   }

@@ -36,47 +36,47 @@ public record InboundRouter(
 
   /** Routes one decrypted, authenticated message. */
   public void pass(String from, WireMessage message) {
-    if (message instanceof DeviceProtocol.DeviceState state) {
-      monitor.tell(new HealthMonitor.Answered(from, state));
-      catchUpIfBehind(from, Role.DEVICE, state.ring());
-      // A standby gets its records from the shared database.
-      if (state.ring() > ring.sequence() && board.isServing()) {
-        distributor.tell(new ConfigDistributor.Ahead(from, state.ring()));
+    switch (message) {
+      case DeviceProtocol.DeviceState state -> {
+        monitor.tell(new HealthMonitor.Answered(from, state));
+        catchUpIfBehind(from, Role.DEVICE, state.ring());
+        // A standby gets its records from the shared database.
+        if (state.ring() > ring.sequence() && board.isServing()) {
+          distributor.tell(new ConfigDistributor.Ahead(from, state.ring()));
+        }
       }
-    } else if (message instanceof DeviceProtocol.NextRecord next) {
-      distributor.tell(new ConfigDistributor.Fetched(from, next.record()));
-    } else if (message instanceof DeviceProtocol.NextRecords range) {
-      distributor.tell(new ConfigDistributor.FetchedRange(from, range));
-    } else if (message instanceof AgentProtocol.AgentState state) {
-      monitor.tell(new HealthMonitor.Answered(from, state));
-      catchUpIfBehind(from, Role.AGENTS, state.ring());
-    } else if (message instanceof DeviceProtocol.Halted
-        || message instanceof AgentProtocol.AgentHalted) {
-      monitor.tell(new HealthMonitor.Answered(from, message));
-    } else if (message instanceof DeviceProtocol.Locks locks) {
-      monitor.tell(new HealthMonitor.LocksReported(from, locks));
-    } else if (message instanceof DeviceProtocol.Sources sources) {
-      monitor.tell(new HealthMonitor.SourcesReported(from, sources));
-    } else if (message instanceof DeviceProtocol.HeadTold told) {
-      onHead(from, told.head());
-    } else if (message instanceof AgentProtocol.AgentHeadTold told) {
-      onHead(from, told.head());
-    } else if (message instanceof DeviceProtocol.Vetoed vetoed) {
-      vetoes.tell(new VetoForwarder.Answered(vetoed.request(), from));
-    } else if (message instanceof DeviceProtocol.Revoked revoked) {
-      vetoes.tell(new VetoForwarder.Answered(revoked.certificate(), from));
-    } else if (message instanceof DeviceProtocol.Reshare reply) {
-      monitor.tell(new HealthMonitor.Heard(from));
-      custody.tell(new CustodyActor.Take(new CustodyInput.FromDevice(from, reply)));
-    } else if (message instanceof DeviceProtocol.Refused refused && refused.attempt() == 0) {
-      onVetoRefused(from, refused);
-    } else if (message instanceof ServerProtocol server) {
-      onServer(from, server);
-    } else {
-      monitor.tell(new HealthMonitor.Heard(from));
-      Routing.requestOf(message)
-          .flatMap(index::running)
-          .ifPresent(child -> child.tell(new RequestCommand.Arrived(from, message)));
+      case DeviceProtocol.NextRecord next ->
+          distributor.tell(new ConfigDistributor.Fetched(from, next.record()));
+      case DeviceProtocol.NextRecords range ->
+          distributor.tell(new ConfigDistributor.FetchedRange(from, range));
+      case AgentProtocol.AgentState state -> {
+        monitor.tell(new HealthMonitor.Answered(from, state));
+        catchUpIfBehind(from, Role.AGENTS, state.ring());
+      }
+      case DeviceProtocol.Halted _, AgentProtocol.AgentHalted _ ->
+          monitor.tell(new HealthMonitor.Answered(from, message));
+      case DeviceProtocol.Locks locks -> monitor.tell(new HealthMonitor.LocksReported(from, locks));
+      case DeviceProtocol.Sources sources ->
+          monitor.tell(new HealthMonitor.SourcesReported(from, sources));
+      case DeviceProtocol.HeadTold told -> onHead(from, told.head());
+      case AgentProtocol.AgentHeadTold told -> onHead(from, told.head());
+      case DeviceProtocol.Vetoed vetoed ->
+          vetoes.tell(new VetoForwarder.Answered(vetoed.request(), from));
+      case DeviceProtocol.Revoked revoked ->
+          vetoes.tell(new VetoForwarder.Answered(revoked.certificate(), from));
+      case DeviceProtocol.Reshare reply -> {
+        monitor.tell(new HealthMonitor.Heard(from));
+        custody.tell(new CustodyActor.Take(new CustodyInput.FromDevice(from, reply)));
+      }
+      case DeviceProtocol.Refused refused when refused.attempt() == 0 ->
+          onVetoRefused(from, refused);
+      case ServerProtocol server -> onServer(from, server);
+      default -> {
+        monitor.tell(new HealthMonitor.Heard(from));
+        Routing.requestOf(message)
+            .flatMap(index::running)
+            .ifPresent(child -> child.tell(new RequestCommand.Arrived(from, message)));
+      }
     }
   }
 

@@ -77,7 +77,7 @@ public final class MandateRouter<M> {
     Octets mandateId = cover.mandate().id();
     RequestState mandate = openMandates.get(mandateId);
     if (notice.use().isOpen()) {
-      openUses.computeIfAbsent(mandateId, unused -> new HashSet<>()).add(id);
+      openUses.computeIfAbsent(mandateId, _ -> new HashSet<>()).add(id);
       if (mandate == null) {
         requests.child(mandateId).tell(new RequestCommand.Announce());
       } else {

@@ -188,16 +188,12 @@ public final class RequestActors<M> {
   }
 
   public Behavior<M> onSignal(Signal signal) {
-    if (signal instanceof WakeMore) {
-      waking.wakeNextBatch();
-    } else if (signal instanceof Stopped stopped) {
-      onStopped(stopped);
-    } else if (signal instanceof Documents documents) {
-      index.postpone(documents.ids());
-    } else if (signal instanceof Respawn respawn) {
-      child(respawn.id());
-    } else {
-      throw new IllegalStateException("no handler for " + signal.getClass());
+    switch (signal) {
+      case WakeMore _ -> waking.wakeNextBatch();
+      case Stopped stopped -> onStopped(stopped);
+      case Documents documents -> index.postpone(documents.ids());
+      case Respawn respawn -> child(respawn.id());
+      default -> throw new IllegalStateException("no handler for " + signal.getClass());
     }
     return Behaviors.same();
   }

@@ -372,7 +372,7 @@ public final class RequestIndex {
     for (RequestView view :
         openViews.values().stream().filter(concerns).sorted(NEWEST.reversed()).toList()) {
       int turn = taken.merge(List.of(view.requester(), view.key()), 1, Integer::sum);
-      turns.computeIfAbsent(turn, unused -> new ArrayList<>()).add(view);
+      turns.computeIfAbsent(turn, _ -> new ArrayList<>()).add(view);
     }
     return views(turns.values().stream().flatMap(List::stream), concerns, max);
   }

@@ -69,21 +69,25 @@ public final class AuditEntries {
       long ringRecord) {
     List<LogEntry> entries = new ArrayList<>();
     for (RequestEvent event : events) {
-      if (event instanceof RequestEvent.Signed e) {
-        Map<String, Object> body = released(e, after, ringRecord);
-        (after.isUse() ? mandate : Optional.of(after))
-            .ifPresent(decided -> body.put(Refusals.FIELD, Refusals.lines(decided.declined())));
-        entries.add(entry(RELEASED, after.resolved(), body));
-      } else if (event instanceof RequestEvent.Covered e) {
-        String id = after.mandate().cover().orElseThrow().mandate().id().hex();
-        entries.add(entry(COVERED, after.resolved(), Map.of("mandate", id, "slot", e.slot())));
-      } else if (event instanceof RequestEvent.Expired && after.history().answers().completed()) {
-        List<String> devices = after.history().answers().opened().stream().sorted().toList();
-        entries.add(entry(UNLOCKED, after.resolved(), Map.of("devices", devices)));
-      } else if (event instanceof RequestEvent.Expired && after.isCompleteBatch()) {
-        entries.add(entry(COMPLETED, after.resolved(), Map.of("entries", after.mandate().used())));
-      } else {
-        add(entries, event, after.resolved());
+      switch (event) {
+        case RequestEvent.Signed e -> {
+          Map<String, Object> body = released(e, after, ringRecord);
+          (after.isUse() ? mandate : Optional.of(after))
+              .ifPresent(decided -> body.put(Refusals.FIELD, Refusals.lines(decided.declined())));
+          entries.add(entry(RELEASED, after.resolved(), body));
+        }
+        case RequestEvent.Covered e -> {
+          String id = after.mandate().cover().orElseThrow().mandate().id().hex();
+          entries.add(entry(COVERED, after.resolved(), Map.of("mandate", id, "slot", e.slot())));
+        }
+        case RequestEvent.Expired _ when after.history().answers().completed() -> {
+          List<String> devices = after.history().answers().opened().stream().sorted().toList();
+          entries.add(entry(UNLOCKED, after.resolved(), Map.of("devices", devices)));
+        }
+        case RequestEvent.Expired _ when after.isCompleteBatch() ->
+            entries.add(
+                entry(COMPLETED, after.resolved(), Map.of("entries", after.mandate().used())));
+        default -> add(entries, event, after.resolved());
       }
     }
     return entries;

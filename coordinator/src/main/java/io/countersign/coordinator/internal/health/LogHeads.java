@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -45,7 +46,7 @@ public final class LogHeads {
   /** Returns the highest head that the node ever reported, if any. */
   public List<HeadStatement> greatestOf(String node) {
     forgetReplaced();
-    return Stream.ofNullable(greatest.get(node)).toList();
+    return Optional.ofNullable(greatest.get(node)).stream().toList();
   }
 
   /**

@@ -243,7 +243,7 @@ public final class RequestHistory implements Extension {
         thread.execute(this::keepUp);
       }
     } catch (IOException e) {
-      String unused = failed(e);
+      var _ = failed(e);
     }
   }
 

@@ -158,25 +158,26 @@ public final class CustodyActor extends AbstractBehavior<CustodyActor.Message> {
   }
 
   private void carryOut(CustodyEffect effect) {
-    if (effect instanceof CustodyEffect.Log e) {
-      writing = true;
-      getContext()
-          .pipeToSelf(
-              parts.log().submit(List.of(e.entry())), (records, failure) -> new Logged(failure));
-    } else if (effect instanceof CustodyEffect.Unreadable e) {
-      parts.auditWriter().tell(new AuditWriter.Unreadable(e.check(), e.detail()));
-    } else if (effect instanceof CustodyEffect.Send e) {
-      var send = new SecureChannel.Send(e.device(), e.message());
-      parts.channel().tell(new SecureChannel.SendRecord(send, e.version()));
-    } else if (effect instanceof CustodyEffect.Compute e) {
-      check(e);
-    } else if (effect instanceof CustodyEffect.Submit e) {
-      parts.parent().tell(new Submit(e.request(), e.content()));
-    } else if (effect instanceof CustodyEffect.Apply e) {
-      var offer = new ConfigDistributor.Offer(e.record(), getContext().getSystem().ignoreRef());
-      parts.distributor().tell(offer);
-    } else {
-      throw new IllegalStateException("no handler for " + effect.getClass());
+    switch (effect) {
+      case CustodyEffect.Log e -> {
+        writing = true;
+        getContext()
+            .pipeToSelf(
+                parts.log().submit(List.of(e.entry())), (records, failure) -> new Logged(failure));
+      }
+      case CustodyEffect.Unreadable e ->
+          parts.auditWriter().tell(new AuditWriter.Unreadable(e.check(), e.detail()));
+      case CustodyEffect.Send e -> {
+        var send = new SecureChannel.Send(e.device(), e.message());
+        parts.channel().tell(new SecureChannel.SendRecord(send, e.version()));
+      }
+      case CustodyEffect.Compute e -> check(e);
+      case CustodyEffect.Submit e -> parts.parent().tell(new Submit(e.request(), e.content()));
+      case CustodyEffect.Apply e -> {
+        var offer = new ConfigDistributor.Offer(e.record(), getContext().getSystem().ignoreRef());
+        parts.distributor().tell(offer);
+      }
+      default -> throw new IllegalStateException("no handler for " + effect.getClass());
     }
   }
 

@@ -144,7 +144,7 @@ public final class VetoForwarder extends AbstractBehavior<VetoForwarder.Message>
         write = new Write(veto, store.get().put(new Forward(veto, forward.devices())));
         written.put(request, write);
       }
-      CompletableFuture<Void> unused = write.done().thenAccept(message.kept());
+      var _ = write.done().thenAccept(message.kept());
     } else {
       message.kept().accept(queued);
     }

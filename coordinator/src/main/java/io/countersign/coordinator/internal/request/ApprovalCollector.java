@@ -216,7 +216,7 @@ public final class ApprovalCollector {
         times.add(needsNobody(step) ? slowAt(step, agent.name(), ask) : nextAsk(step, agent, ask));
       }
     }
-    return times;
+    return List.copyOf(times);
   }
 
   private static Instant nextAsk(TransitionBuilder step, Ring.Agent agent, TransientState.Ask ask) {

@@ -8,7 +8,6 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.request.Grant;
-import io.countersign.protocol.evidence.internal.request.Mandate;
 import java.time.Instant;
 import java.util.OptionalInt;
 
@@ -53,7 +52,7 @@ public final class Slots {
             ? ofGrant(mandate, grant, use, entry)
             : entry.orElseThrow(
                 () -> new EvidenceException("mandate:slot", "a use of a batch must name its slot"));
-    Mandate unused =
+    var _ =
         new Use(resolved.signed().jws().text(), resolved.content().orElseThrow(), slot)
             .check(use, ring, now);
     return slot;

@@ -141,6 +141,6 @@ public final class Activity {
   }
 
   private NavigableMap<Long, Bucket> bucketsOf(Step step) {
-    return buckets.computeIfAbsent(step, unused -> new TreeMap<>());
+    return buckets.computeIfAbsent(step, _ -> new TreeMap<>());
   }
 }

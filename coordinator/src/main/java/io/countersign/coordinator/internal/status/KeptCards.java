@@ -26,7 +26,7 @@ public final class KeptCards {
   public static Optional<Sign> of(Ring ring, Health health, Ring.Agent card) {
     return ring.policy().delegations().trustedBy(card.name()).stream()
         .map(node -> at(node, health, card))
-        .min(Comparator.comparing(sign -> BEST_FIRST.indexOf(sign.state())));
+        .min(Comparator.comparingInt(sign -> BEST_FIRST.indexOf(sign.state())));
   }
 
   /**

@@ -28,7 +28,7 @@ class ConnectionThrottleTest {
 
   private void strangers(int connections, int addresses, boolean proxied) {
     for (int i = 0; i < connections; i++) {
-      var unused =
+      var _ =
           throttle.open(new Origin("s" + i % addresses, proxied)).read(1).thenRun(() -> served++);
     }
   }
@@ -64,7 +64,7 @@ class ConnectionThrottleTest {
     Queue<ConnectionThrottle.Ticket> admitted = new ArrayDeque<>();
     for (int i = 0; i < 200; i++) {
       ConnectionThrottle.Ticket job = throttle.open(OFFICE);
-      var unused = job.read(1).thenRun(() -> admitted.add(job));
+      var _ = job.read(1).thenRun(() -> admitted.add(job));
     }
     for (int i = 0; i < 200; i++) {
       assertThat(admitted).isNotEmpty();

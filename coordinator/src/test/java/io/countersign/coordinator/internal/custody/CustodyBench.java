@@ -112,22 +112,23 @@ final class CustodyBench {
   }
 
   private Optional<CustodyInput> carryOut(CustodyEffect effect) {
-    if (effect instanceof CustodyEffect.Compute e) {
-      return Optional.of(e.job().get());
-    } else if (effect instanceof CustodyEffect.Send e) {
-      return Optional.of(ReshareMessage.of((DeviceProtocol.Reshare) e.message()))
-          .filter(message -> !lost.test(e.device(), message))
-          .map(holders.get(e.device())::answer)
-          .map(answer -> new CustodyInput.FromDevice(e.device(), answer.wire()));
-    } else if (effect instanceof CustodyEffect.Log e) {
-      log.add(e.entry());
-    } else if (effect instanceof CustodyEffect.Submit e) {
-      submitted.add(e);
-    } else if (effect instanceof CustodyEffect.Apply e) {
-      ring.take(ring.next(e.record()));
-      return Optional.of(new CustodyInput.Tick());
-    } else {
-      unreadable.add((CustodyEffect.Unreadable) effect);
+    switch (effect) {
+      case CustodyEffect.Compute e -> {
+        return Optional.of(e.job().get());
+      }
+      case CustodyEffect.Send e -> {
+        return Optional.of(ReshareMessage.of((DeviceProtocol.Reshare) e.message()))
+            .filter(message -> !lost.test(e.device(), message))
+            .map(holders.get(e.device())::answer)
+            .map(answer -> new CustodyInput.FromDevice(e.device(), answer.wire()));
+      }
+      case CustodyEffect.Log e -> log.add(e.entry());
+      case CustodyEffect.Submit e -> submitted.add(e);
+      case CustodyEffect.Apply e -> {
+        ring.take(ring.next(e.record()));
+        return Optional.of(new CustodyInput.Tick());
+      }
+      default -> unreadable.add((CustodyEffect.Unreadable) effect);
     }
     return Optional.empty();
   }

@@ -37,7 +37,7 @@ class ProbeTrackerTest {
     for (int i = 0; i < times; i++) {
       if (answers.answered(DEVICE, state, 1)) {
         heard++;
-        boolean unused = answers.mayBeArming(DEVICE);
+        var _ = answers.mayBeArming(DEVICE);
       }
     }
     return heard;

@@ -125,7 +125,7 @@ class HealthMonitorIT {
   }
 
   private void awaitSent(String to, DeviceProtocol message) {
-    List<SecureChannel.Message> unused =
+    List<SecureChannel.Message> _ =
         channel.fishForMessage(
             Duration.ofSeconds(30),
             sent ->
@@ -234,7 +234,7 @@ class HealthMonitorIT {
   }
 
   private void awaitProbe(long id) {
-    List<SecureChannel.Message> unused =
+    List<SecureChannel.Message> _ =
         channel.fishForMessage(
             Duration.ofSeconds(30),
             sent ->

@@ -426,7 +426,7 @@ class PeopleTest {
 
   @Test
   void anotherRecordEndsAnAdvanceUnlock() {
-    String unused = startAdvanceUnlock(TestRing.MAIN);
+    var _ = startAdvanceUnlock(TestRing.MAIN);
 
     change(RingChange.of(ring).refresh(TestRing.MAIN).refresh(RingRecord.SWA));
 

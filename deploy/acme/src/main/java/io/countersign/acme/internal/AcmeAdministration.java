@@ -220,7 +220,7 @@ public final class AcmeAdministration {
     try (RingAccess access = RingAccess.open(ring.clientConfig())) {
       ServerFolder folder = folder(creating);
       if (creating) {
-        AcmeTerms unused = AcmeServer.terms(access, folder.key());
+        var _ = AcmeServer.terms(access, folder.key());
       }
       return in(folder, access, work);
     }

@@ -201,7 +201,7 @@ public final class AcmeServer implements AutoCloseable {
                       .ofAcmeServer(key, own),
                   clock.instant()));
           issuing.refresh();
-          AcmeTerms unused = issuing.terms();
+          var _ = issuing.terms();
         });
   }
 

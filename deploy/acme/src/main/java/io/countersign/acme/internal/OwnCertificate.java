@@ -157,7 +157,7 @@ final class OwnCertificate {
       } catch (JOSEException | OperatorCreationException e) {
         throw new IllegalStateException("this Java runtime lacks ECDSA on P-256", e);
       }
-      boolean unused = deadline.pause(PAUSE);
+      var _ = deadline.pause(PAUSE);
     }
   }
 

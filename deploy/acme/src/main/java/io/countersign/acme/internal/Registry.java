@@ -168,7 +168,7 @@ record Registry(Storage storage, TraceArchive archive, Clock clock) {
     List<AccountReport.Issued> certificates =
         traces.stream()
             .distinct()
-            .sorted(Comparator.comparing(Trace::notAfter))
+            .sorted(Comparator.comparingLong(Trace::notAfter))
             .map(one ->
                 new AccountReport.Issued(
                     one.serial(),

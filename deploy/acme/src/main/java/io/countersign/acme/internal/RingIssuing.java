@@ -248,7 +248,7 @@ final class RingIssuing implements Issuing {
     if (result.value().isEmpty()) {
       RequestStatus status = result.status().orElseThrow();
       if (!status.hasEnded()) {
-        Answer unused = access.submitter().cancel(status.id());
+        var _ = access.submitter().cancel(status.id());
       }
       throw unsigned(status);
     }

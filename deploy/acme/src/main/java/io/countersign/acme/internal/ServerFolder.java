@@ -181,7 +181,7 @@ record ServerFolder(Path path, Optional<Start> last) {
     Storage rows = connect(database.get(), domain);
     boolean opened = false;
     try {
-      Optional<Storage.Row> unused = rows.get("connection");
+      var _ = rows.get("connection");
       if (Files.notExists(mark)) {
         PrivateFiles.replace(mark, "");
       }

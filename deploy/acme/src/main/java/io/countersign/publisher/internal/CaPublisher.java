@@ -297,7 +297,7 @@ public final class CaPublisher {
 
   private void signResponses(List<X509Certificate> due, Consumer<BigInteger> stored)
       throws IOException, InterruptedException {
-    Octets unused = issuer();
+    var _ = issuer();
     synchronized (ocspRequest) {
       OcspFolder.Result result =
           new OcspFolder(ca, key, responses.folder(), List.of())
@@ -322,7 +322,7 @@ public final class CaPublisher {
   private void publishCrlFor(List<OcspResponse> signed) throws IOException, InterruptedException {
     if (signed.stream()
         .anyMatch(one -> one.revoked() && crl.flatMap(list -> list.find(one.serial())).isEmpty())) {
-      Octets unused = takeNewestCrl();
+      var _ = takeNewestCrl();
     }
   }
 

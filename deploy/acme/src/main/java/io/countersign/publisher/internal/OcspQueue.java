@@ -73,7 +73,7 @@ final class OcspQueue {
       }
     }
     if (!urgent.isEmpty()) {
-      return urgent;
+      return List.copyOf(urgent);
     }
     waiting.removeIf(issued -> !isCurrent(issued.certificate()));
     if (waiting.isEmpty() && listing.hasPassed()) {

@@ -47,7 +47,7 @@ final class CaDatabase {
     Optional<KeyChain> answer = chainAt("chain");
     if (answer.isPresent() && !stored.accept(last, answer.get())) {
       // A restored coordinator takes the later chain back from the devices.
-      Optional<DeviceCrls> unused = compared();
+      var _ = compared();
       answer = chainAt("chain");
       if (answer.isPresent() && !stored.accept(last, answer.get())) {
         throw stored.swapped();
@@ -185,7 +185,7 @@ final class CaDatabase {
   private boolean exists() throws InterruptedException {
     if (!found) {
       try {
-        byte[] unused = ring.get(path("certificates?limit=1"));
+        var _ = ring.get(path("certificates?limit=1"));
         found = true;
       } catch (ClientException e) {
         found = Inventory.isIndexing(e);

@@ -61,7 +61,7 @@ record ImportPlan(CaRing ring, CaDatabase database, Issuer next, boolean rename,
   /** An import is also the cure for a stored chain that is damaged or swapped. */
   private Optional<KeyChain> present() throws InterruptedException {
     try {
-      Optional<Issuer> unused = database.findIssuer();
+      var _ = database.findIssuer();
     } catch (ClientException e) {
       if (!rename && !e.code().equals("bad-signature")) {
         throw e;

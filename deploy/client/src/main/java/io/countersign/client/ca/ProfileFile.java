@@ -109,7 +109,7 @@ final class ProfileFile {
     Usages usages = Usages.parse(texts(block, "usages"), texts(block, "key-usages"), ca);
     List<String> domains = new ArrayList<>(texts(block, "permit-dns"));
     texts(block, "permit-ip").forEach(range -> domains.add(PermittedNames.IP + range));
-    PermittedNames unused = PermittedNames.of(domains);
+    var _ = PermittedNames.of(domains);
     return new CertificateProfile(
         name,
         usages,

@@ -49,7 +49,7 @@ public final class RevocationList {
       BigInteger serial = entry.getUserCertificate().getValue();
       Instant time =
           times.computeIfAbsent(
-              entry.getRevocationDate(), unused -> Der.instant(entry.getRevocationDate()));
+              entry.getRevocationDate(), _ -> Der.instant(entry.getRevocationDate()));
       CRLReason reason =
           CRLReason.getInstance(
               Extensions.getExtensionParsedValue(entry.getExtensions(), Extension.reasonCode));

@@ -65,7 +65,7 @@ record StoredChain(CaRing ring, CaKey key) {
    */
   void store(KeyChain chain) throws InterruptedException {
     ring.post("/v1/keys/" + key.name() + "/chain", chain.body());
-    boolean unused = accept(last(), chain);
+    var _ = accept(last(), chain);
   }
 
   static boolean needsApproval(ClientException refusal) {

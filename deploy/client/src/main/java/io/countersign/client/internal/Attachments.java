@@ -25,7 +25,7 @@ public record Attachments(Coordinators coordinators) {
    * @return the SHA-256 in hex
    */
   public String put(Octets content) throws InterruptedException {
-    byte[] unused = coordinators.post(PATH, Duration.ZERO, new Body(content));
+    var _ = coordinators.post(PATH, Duration.ZERO, new Body(content));
     return content.sha256().hex();
   }
 

@@ -81,7 +81,7 @@ record EarlierRequests(RingAccess access) {
             .ifPresent(found::add);
       }
     }
-    return found;
+    return List.copyOf(found);
   }
 
   /**

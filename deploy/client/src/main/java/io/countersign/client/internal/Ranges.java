@@ -81,7 +81,7 @@ final class Ranges {
       plan.get(plan.size() - 1).add(slot);
       room -= bytes;
     }
-    return plan;
+    return List.copyOf(plan);
   }
 
   /** Returns an entry's final answer, if its range got one. The first caller submits the range. */

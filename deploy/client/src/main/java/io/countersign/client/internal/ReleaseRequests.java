@@ -341,7 +341,7 @@ public final class ReleaseRequests {
   private static void cancel(RingAccess access, List<Answer> answers) throws InterruptedException {
     for (Answer one : answers) {
       if (!one.status().hasEnded()) {
-        Answer unused = access.submitter().cancel(one.status().id());
+        var _ = access.submitter().cancel(one.status().id());
       }
     }
   }

@@ -176,7 +176,7 @@ public final class RingAccess implements AutoCloseable {
 
   /** Applies newer configuration records, which may have added, changed or deleted a key. */
   public void refresh() throws IOException, InterruptedException {
-    boolean unused = confirm();
+    var _ = confirm();
   }
 
   /** As {@link #refresh}. Returns true if a serving coordinator has said that none is newer. */

@@ -191,7 +191,8 @@ class CertificateRenewalIT {
   }
 
   private static boolean waitsFor(Thread thread, Object monitor) {
-    LockInfo lock = ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId()).getLockInfo();
+    LockInfo lock =
+        ManagementFactory.getThreadMXBean().getThreadInfo(thread.threadId()).getLockInfo();
     return lock != null && lock.getIdentityHashCode() == System.identityHashCode(monitor);
   }
 

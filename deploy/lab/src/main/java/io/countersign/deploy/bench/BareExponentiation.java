@@ -51,7 +51,7 @@ final class BareExponentiation implements AutoCloseable {
   static BareExponentiation begin(SecretArithmetic engine, BigInteger modulus) {
     BareExponentiation bare = new BareExponentiation(engine, modulus);
     bare.take();
-    Future<?> unused =
+    Future<?> _ =
         bare.thread.scheduleWithFixedDelay(
             bare::takeElsewhere, PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     return bare;

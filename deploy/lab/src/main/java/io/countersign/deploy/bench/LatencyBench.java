@@ -78,7 +78,7 @@ public final class LatencyBench {
    * @param warmUp the number of unmeasured serial signatures made first, at least 1
    */
   public Row serial(int warmUp) throws IOException, InterruptedException {
-    SigningLoad.Measured unused = load.closed(orders.approved(SigningMode.SERIAL, warmUp), FEW);
+    var _ = load.closed(orders.approved(SigningMode.SERIAL, warmUp), FEW);
     Distribution serial;
     double bare;
     List<Order> wanted = orders.approved(SigningMode.SERIAL, ALONE);

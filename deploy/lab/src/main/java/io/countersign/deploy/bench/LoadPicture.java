@@ -153,6 +153,7 @@ public final class LoadPicture {
     return text.replace("&", "&amp;").replace("<", "&lt;");
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.
   private void add(String format, Object... values) {
     out.append(String.format(Locale.ROOT, format, values)).append('\n');
   }

@@ -172,7 +172,7 @@ public final class RateBench {
 
     ThreadDump before = ThreadDump.of(serving, scratch);
     double devicesBefore = devices.cpuMilliseconds();
-    SigningLoad.Measured unused = load.asking(count, clients);
+    var _ = load.asking(count, clients);
     double deviceMillis = (devices.cpuMilliseconds() - devicesBefore) / count;
     ThreadDump after = ThreadDump.of(serving, scratch);
 

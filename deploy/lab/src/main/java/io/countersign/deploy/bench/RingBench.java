@@ -107,7 +107,7 @@ public final class RingBench {
     while (dearer < 3 && made < LONGEST_WARM_UP) {
       List<Order> batch = approved(BATCH);
       double before = signing();
-      SigningLoad.Measured unused = load.closed(batch, inFlight);
+      var _ = load.closed(batch, inFlight);
       made += BATCH;
       double spent = signing() - before;
       dearer = spent < SETTLED * least ? 0 : dearer + 1;
@@ -122,8 +122,7 @@ public final class RingBench {
   public void warmUp(int count, int inFlight) throws IOException, InterruptedException {
     for (int made = 0; made < count; made += LONGEST_BATCH) {
       progress.accept("warming up: " + made + " of " + count + " made");
-      SigningLoad.Measured unused =
-          load.closed(approved(Math.min(LONGEST_BATCH, count - made)), inFlight);
+      var _ = load.closed(approved(Math.min(LONGEST_BATCH, count - made)), inFlight);
     }
   }
 
@@ -133,7 +132,7 @@ public final class RingBench {
    */
   public void connect(int clients) throws IOException, InterruptedException {
     for (int come = Math.min(FEW, clients); come <= clients; come += FEW) {
-      SigningLoad.Measured unused = load.asking(come, come);
+      var _ = load.asking(come, come);
     }
   }
 
@@ -300,7 +299,7 @@ public final class RingBench {
   public double cpuPerSignature(int count) throws IOException, InterruptedException {
     List<Order> batch = approved(count);
     double before = signing();
-    SigningLoad.Measured unused = load.closed(batch, FEW);
+    var _ = load.closed(batch, FEW);
     return (signing() - before) / count;
   }
 }

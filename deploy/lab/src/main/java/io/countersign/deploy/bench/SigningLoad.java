@@ -65,7 +65,7 @@ final class SigningLoad {
 
   /** Runs a closed loop in which the clients also make the requests, and agents are asked. */
   Measured asking(int count, int clients) throws IOException, InterruptedException {
-    return closed(count, unused -> orders.plain(SigningMode.PARALLEL), clients);
+    return closed(count, _ -> orders.plain(SigningMode.PARALLEL), clients);
   }
 
   @FunctionalInterface

@@ -77,7 +77,7 @@ public final class StartBench {
   private long start(String device) throws IOException, InterruptedException {
     NodeProcess node = new NodeProcess(folder.node(device));
     Optional<ProcessHandle> before = node.alive();
-    boolean unused = node.kill();
+    var _ = node.kill();
     long end = System.nanoTime() + START_TIMEOUT.toNanos();
     long begun = 0;
     while (System.nanoTime() < end) {

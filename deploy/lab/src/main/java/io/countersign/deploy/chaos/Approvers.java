@@ -177,7 +177,7 @@ final class Approvers implements Closeable {
   public void close() {
     threads.shutdownNow();
     try {
-      boolean unused = threads.awaitTermination(10, TimeUnit.SECONDS);
+      var _ = threads.awaitTermination(10, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

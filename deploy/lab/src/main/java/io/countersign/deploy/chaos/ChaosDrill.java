@@ -31,7 +31,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
@@ -254,10 +253,10 @@ public final class ChaosDrill {
     try {
       CompletionService<Boolean> ended = new ExecutorCompletionService<>(threads);
       for (Callable<Boolean> task : all) {
-        Future<Boolean> unused = ended.submit(task);
+        var _ = ended.submit(task);
       }
       for (int i = 0; i < all.size(); i++) {
-        boolean unused = ended.take().get();
+        var _ = ended.take().get();
       }
     } catch (ExecutionException e) {
       throw new IOException("the drill failed: " + e.getCause(), e);

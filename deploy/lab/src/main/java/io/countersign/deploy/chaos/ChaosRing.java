@@ -138,8 +138,7 @@ final class ChaosRing implements Closeable {
 
   private static boolean isReady(CoordinatorConnection line) throws InterruptedException {
     try {
-      byte[] unused =
-          line.send("/v1/health", CoordinatorConnection.ANSWER, HttpRequest.Builder::GET);
+      byte[] _ = line.send("/v1/health", CoordinatorConnection.ANSWER, HttpRequest.Builder::GET);
       return true;
     } catch (ClientException e) {
       String why = String.valueOf(e.getMessage());

@@ -20,20 +20,6 @@ final class NetworkFaults {
   static final List<String> SLOW_NEEDS =
       List.of("vde_switch vde-switch", "wirefilter vde-wirefilter");
 
-  private static final String TABLE =
-      """
-      table inet %s {
-        chain in {
-          type filter hook input priority 0; policy accept;
-          %s
-        }
-        chain out {
-          type filter hook output priority 0; policy accept;
-          %s
-        }
-      }
-      """;
-
   private final Hosts hosts;
   private final Path folder;
   private final AtomicInteger made = new AtomicInteger();
@@ -170,7 +156,24 @@ final class NetworkFaults {
   private ActiveFault filter(String node, String detail, String in, String out)
       throws IOException, InterruptedException {
     String table = "f" + made.incrementAndGet();
-    hosts.run(node, TABLE.formatted(table, in, out), "nft", "-f", "-");
+    hosts.run(
+        node,
+        """
+        table inet %s {
+          chain in {
+            type filter hook input priority 0; policy accept;
+            %s
+          }
+          chain out {
+            type filter hook output priority 0; policy accept;
+            %s
+          }
+        }
+        """
+            .formatted(table, in, out),
+        "nft",
+        "-f",
+        "-");
     return new ActiveFault(
         List.of(node), detail, () -> hosts.run(node, "", "nft", "delete", "table", "inet", table));
   }

@@ -102,7 +102,7 @@ public final class CoordinatorDrill {
       }
       over = true;
       for (Future<Boolean> one : running) {
-        boolean unused = one.get();
+        var _ = one.get();
       }
     } catch (ExecutionException e) {
       throw new IOException("a client failed: " + e.getCause(), e);

@@ -27,7 +27,7 @@ final class JavaMemory {
     Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
     double heap = -1;
     if (Files.isExecutable(jcmd)) {
-      String unused = run(jcmd, "GC.run");
+      var _ = run(jcmd, "GC.run");
       heap =
           USED.matcher(run(jcmd, "GC.heap_info"))
               .results()

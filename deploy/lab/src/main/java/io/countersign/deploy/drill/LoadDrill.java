@@ -90,7 +90,7 @@ public final class LoadDrill {
     try {
       for (NodeProcess one : people) {
         one.hold();
-        boolean unused = one.kill();
+        var _ = one.kill();
       }
       LoadReport.Memory before = memory.collected();
       long begun = System.nanoTime();
@@ -234,7 +234,7 @@ public final class LoadDrill {
       throws IOException, InterruptedException {
     for (Future<Boolean> one : threads.invokeAll(work)) {
       try {
-        boolean unused = one.get();
+        var _ = one.get();
       } catch (ExecutionException e) {
         throw new IOException("a client failed: " + e.getCause(), e);
       }

@@ -217,6 +217,7 @@ final class HtmlReport {
     return "hsl(%d 60%% 48%%)".formatted(kinds.indexOf(kind) * 360 / Math.max(1, kinds.size()));
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.
   private void add(String form, Object... values) {
     out.append(String.format(Locale.ROOT, form, values));
   }

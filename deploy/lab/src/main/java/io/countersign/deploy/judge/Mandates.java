@@ -50,8 +50,7 @@ final class Mandates {
           vote.node() + " signed what is not in slot " + slot + " of the " + what);
     }
     if (parent.text("purpose").equals("grant")
-        && !used.computeIfAbsent(id + " " + slot, unused -> vote.request())
-            .equals(vote.request())) {
+        && !used.computeIfAbsent(id + " " + slot, _ -> vote.request()).equals(vote.request())) {
       return found(
           Finding.Kind.DUPLICATE,
           vote,

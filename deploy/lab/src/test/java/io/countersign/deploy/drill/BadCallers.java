@@ -31,7 +31,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.SubmissionPublisher;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -72,7 +71,7 @@ public final class BadCallers {
   }
 
   private boolean run(int silent, int documents) throws Exception {
-    Distribution unused = sign("warm", WARM_UP);
+    var _ = sign("warm", WARM_UP);
     Distribution before = sign("before", documents);
     List<AutoCloseable> bad = new ArrayList<>();
     try {
@@ -120,8 +119,7 @@ public final class BadCallers {
               .header("Content-Type", "application/json")
               .POST(HttpRequest.BodyPublishers.fromPublisher(bodies, 100))
               .build();
-      CompletableFuture<HttpResponse<Void>> unused =
-          client.sendAsync(request, HttpResponse.BodyHandlers.discarding());
+      var _ = client.sendAsync(request, HttpResponse.BodyHandlers.discarding());
     }
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
     while (bodies.getNumberOfSubscribers() < TRICKLING) {
@@ -130,7 +128,7 @@ public final class BadCallers {
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
     }
-    int unused = bodies.submit(ByteBuffer.wrap(new byte[] {'{'}));
+    var _ = bodies.submit(ByteBuffer.wrap(new byte[] {'{'}));
     return bodies;
   }
 

@@ -46,7 +46,7 @@ class CatchUpIT {
       site.network.degrade(0.3, 0.3, Duration.ofMillis(300));
 
       Node node = site.nodes.stream().filter(kind::isInstance).findFirst().orElseThrow();
-      Duration unused = CatchUp.run(site, node, RECORDS);
+      var _ = CatchUp.run(site, node, RECORDS);
 
       assertThat(node.disk().mount().records().values())
           .containsExactlyElementsOf(RECORDS.subList(1, RECORDS.size()));

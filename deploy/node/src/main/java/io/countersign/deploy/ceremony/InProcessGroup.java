@@ -31,7 +31,7 @@ final class InProcessGroup implements ParticipantGroup {
 
   private void run(List<Plan.Seat> seats, Endpoint table) {
     try {
-      boolean unused = process.run(seats, table).isPresent(); // The relay reports any fault.
+      var _ = process.run(seats, table).isPresent(); // The relay reports any fault.
       over.complete(true);
     } catch (IOException | RuntimeException e) {
       over.completeExceptionally(e);

@@ -121,7 +121,7 @@ public final class LocalCeremony implements AutoCloseable {
   private synchronized void add(ParticipantGroup seats, CompletableFuture<Optional<Fault>> broken) {
     groups.add(seats);
     answer.ifPresent(seats::answer);
-    CompletableFuture<Boolean> unused =
+    CompletableFuture<Boolean> _ =
         seats
             .over()
             .whenComplete((done, failure) -> {
@@ -143,7 +143,7 @@ public final class LocalCeremony implements AutoCloseable {
 
   /** Asks one person to confirm the roster for all local participants. */
   private void ask(RosterView roster) {
-    CompletionStage<Void> unused =
+    CompletionStage<Void> _ =
         person
             .agrees(roster)
             .thenAccept(why -> answer(why.map(no -> "no " + no).orElse("yes " + roster.hash())));

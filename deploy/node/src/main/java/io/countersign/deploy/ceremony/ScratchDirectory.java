@@ -69,7 +69,7 @@ final class ScratchDirectory implements AutoCloseable {
   private void endWithProcess(Thread user) {
     user.interrupt();
     try {
-      boolean unused = closed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      var _ = closed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       Destruction.ofTree(path);
     } catch (IOException | InterruptedException e) {
       say.accept("delete " + path + " by hand: " + Causes.of(e));

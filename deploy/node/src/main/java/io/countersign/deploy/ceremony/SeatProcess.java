@@ -135,7 +135,7 @@ public final class SeatProcess implements AutoCloseable {
   public Optional<Fault> run(List<Plan.Seat> taken, Endpoint table)
       throws IOException, InterruptedException {
     if (taken.stream().anyMatch(seat -> seat.kind() == Role.DEVICE)) {
-      var unused = CeremonyEngine.require(); // Before any key is made.
+      var _ = CeremonyEngine.require(); // Before any key is made.
     }
     try {
       return take(taken, table);
@@ -206,12 +206,12 @@ public final class SeatProcess implements AutoCloseable {
     for (CeremonyParticipant seat : seats) {
       all = all.thenCombine(seat.end(), (one, other) -> one.isPresent() ? one : other);
       // Report a failure at once, without waiting for the other participants.
-      CompletableFuture<Void> unused =
+      CompletableFuture<Void> _ =
           seat.end()
               .handle((fault, failure) -> failure == null || outcome.completeExceptionally(failure))
               .thenAccept(done -> {});
     }
-    CompletableFuture<Void> unused = all.thenAccept(outcome::complete);
+    CompletableFuture<Void> _ = all.thenAccept(outcome::complete);
     try {
       return outcome.get();
     } catch (ExecutionException e) {
@@ -284,7 +284,7 @@ public final class SeatProcess implements AutoCloseable {
     work.shutdownNow();
     outcome.completeExceptionally(new IOException("closed"));
     try {
-      boolean unused =
+      var _ =
           core.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
               && work.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (InterruptedException e) {

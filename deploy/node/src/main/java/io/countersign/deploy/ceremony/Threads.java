@@ -12,7 +12,7 @@ final class Threads {
 
   /** Starts a daemon thread. */
   static void start(String name, Runnable work) {
-    Thread unused = started(name, work);
+    var _ = started(name, work);
   }
 
   /** Starts a daemon thread and returns it, for a caller that will join it. */

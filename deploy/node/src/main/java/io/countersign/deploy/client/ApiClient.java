@@ -115,8 +115,7 @@ public final class ApiClient {
     for (CoordinatorConnection line : coordinators.connections()) {
       CoordinatorState state;
       try {
-        byte[] unused =
-            line.send("/v1/health", CoordinatorConnection.ANSWER, HttpRequest.Builder::GET);
+        byte[] _ = line.send("/v1/health", CoordinatorConnection.ANSWER, HttpRequest.Builder::GET);
         state = CoordinatorState.SERVING;
       } catch (ClientException e) {
         state =

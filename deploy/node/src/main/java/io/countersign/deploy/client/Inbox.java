@@ -287,7 +287,7 @@ public final class Inbox {
   /** Submits the answer to one of the {@link #rehearsals}. */
   public void rehearsed(Answer answer) throws InterruptedException {
     String text = new String(Json.write(answer), StandardCharsets.UTF_8);
-    byte[] unused = call(PATH + "/rehearsal", text, Duration.ZERO);
+    var _ = call(PATH + "/rehearsal", text, Duration.ZERO);
   }
 
   /**

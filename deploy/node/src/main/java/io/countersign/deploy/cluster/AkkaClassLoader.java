@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  */
 public final class AkkaClassLoader extends ClassLoader {
   static {
-    boolean unused = registerAsParallelCapable();
+    var _ = registerAsParallelCapable();
   }
 
   /** The shared instance; library defaults are cached per class loader. */

@@ -38,7 +38,7 @@ record BrokenLinks<M>(List<Link<M>> links) {
     List<Link<Member>> links = new ArrayList<>();
     if (!reachability.isAllReachable()) {
       cluster.state().getMembers().forEach(members::add);
-      members.removeIf(member -> member.status() == MemberStatus.down());
+      members.removeIf(member -> member.status().equals(MemberStatus.down()));
     }
     for (Member from : members) {
       for (Member to : members) {

@@ -250,6 +250,6 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
 
   /** Loads the defaults that this class loader shows into their cache. */
   public static void readDefaults(AkkaClassLoader loader) {
-    Config unused = ConfigFactory.defaultReferenceUnresolved(loader);
+    var _ = ConfigFactory.defaultReferenceUnresolved(loader);
   }
 }

@@ -51,7 +51,7 @@ public record Coordinators(boolean joined, Set<Address> there, int all) {
       }
     }
     MemberStatus own = cluster.selfMember().status();
-    boolean joined = own == MemberStatus.up() || own == MemberStatus.weaklyUp();
+    boolean joined = own.equals(MemberStatus.up()) || own.equals(MemberStatus.weaklyUp());
     return new Coordinators(joined, there, ring.inForce(Role.COORDINATOR).size());
   }
 

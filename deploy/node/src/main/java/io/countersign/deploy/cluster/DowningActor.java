@@ -98,7 +98,7 @@ final class DowningActor extends AbstractActorWithTimers {
   /** Returns true if a restarted node is waiting for the removal of its previous incarnation. */
   private boolean isAwaited() {
     for (Member member : cluster.state().getMembers()) {
-      if (member.status() == MemberStatus.down()) {
+      if (member.status().equals(MemberStatus.down())) {
         return true;
       }
     }
@@ -108,7 +108,7 @@ final class DowningActor extends AbstractActorWithTimers {
   /** Downs revoked members, reachable or not. */
   private void removeRevoked(RingSetup setup) {
     for (Member member : cluster.state().getMembers()) {
-      if (member.status() != MemberStatus.down() && setup.isRevoked(member.address())) {
+      if (!member.status().equals(MemberStatus.down()) && setup.isRevoked(member.address())) {
         LOG.warn("node {} is revoked: it is removed from the cluster", member.address());
         cluster.down(member.address());
       }
@@ -118,7 +118,7 @@ final class DowningActor extends AbstractActorWithTimers {
   /** Downs what is left of moved nodes at their former addresses, where it would block joins. */
   private void removeMoved(RingSetup setup) {
     for (Member member : cluster.state().getMembers()) {
-      if (member.status() != MemberStatus.down()
+      if (!member.status().equals(MemberStatus.down())
           && !member.address().equals(cluster.selfAddress())
           && setup.isVacated(member.address())) {
         down(member, "has another address now");
@@ -185,7 +185,7 @@ final class DowningActor extends AbstractActorWithTimers {
     if (verdict == RemovalNotices.Verdict.BELIEVE) {
       LOG.warn("{} has removed this node from the cluster: it joins again", by);
       // Downing itself would do nothing if the cluster's welcome never arrived.
-      CompletionStage<?> unused =
+      var _ =
           CoordinatedShutdown.get(getContext().getSystem())
               .runAll(CoordinatedShutdown.clusterDowningReason());
     } else if (verdict == RemovalNotices.Verdict.WARN) {

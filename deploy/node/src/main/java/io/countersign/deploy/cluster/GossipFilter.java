@@ -153,7 +153,7 @@ final class GossipFilter {
         return;
       }
       probing = true;
-      CompletionStage<?> unused =
+      CompletionStage<?> _ =
           system
               .actorSelection(node.address() + ClusterSettings.PRESENCE_PATH)
               .resolveOne(PROBE_TIMEOUT)

@@ -91,7 +91,8 @@ final class GossipMailbox
           && state
               .members()
               .forall(member ->
-                  member.status() == MemberStatus.up() && state.seenByNode(member.uniqueAddress()));
+                  member.status().equals(MemberStatus.up())
+                      && state.seenByNode(member.uniqueAddress()));
     }
   }
 }

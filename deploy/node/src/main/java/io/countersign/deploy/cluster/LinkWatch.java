@@ -90,10 +90,10 @@ final class LinkWatch {
   private synchronized Link opened(TlsConnection connection, String peer) {
     if (links.isEmpty()) {
       ActorSystem system = connection.system();
-      var unused =
+      var _ =
           system.scheduler().scheduleWithFixedDelay(tick, tick, this::check, system.dispatcher());
     }
-    Link link = links.computeIfAbsent(peer, unused -> new Link());
+    Link link = links.computeIfAbsent(peer, _ -> new Link());
     link.connecting.put(connection, now);
     return link;
   }

@@ -26,7 +26,7 @@ final class MembershipResponder extends AbstractActor {
   private boolean isMember(Address address, long incarnation) {
     for (Member member : cluster.state().getMembers()) {
       if (member.address().equals(address) && member.uniqueAddress().longUid() == incarnation) {
-        return member.status() != MemberStatus.down();
+        return !member.status().equals(MemberStatus.down());
       }
     }
     return false;

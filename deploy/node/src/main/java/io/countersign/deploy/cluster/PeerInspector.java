@@ -47,7 +47,7 @@ final class PeerInspector implements ObjIntConsumer<byte[]> {
       peer =
           peers.computeIfAbsent(
               party.name() + "@" + party.address(),
-              unused -> new Peer(ring.name(), party, System.nanoTime()));
+              _ -> new Peer(ring.name(), party, System.nanoTime()));
       filter = new FrameFilter(peer);
     }
     try {

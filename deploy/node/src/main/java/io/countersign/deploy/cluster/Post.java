@@ -163,7 +163,7 @@ public final class Post {
 
   private Batching batchOf(String party) {
     return batches.computeIfAbsent(
-        party, unused -> new Batching(cluster.selfMember().hasRole(Role.COORDINATOR.label())));
+        party, _ -> new Batching(cluster.selfMember().hasRole(Role.COORDINATOR.label())));
   }
 
   /**
@@ -206,14 +206,14 @@ public final class Post {
     ActorRef<Parcel> any =
         anyIncarnation.computeIfAbsent(
             address,
-            unused ->
+            _ ->
                 ActorRefResolver.get(context.getSystem())
                     .resolveActorRef(address + "/user/" + PARTY));
     ClusterEvent.CurrentClusterState seen = cluster.state();
     for (Member member : seen.getMembers()) {
       if (member.address().equals(address)) {
         // A member is downed as soon as its next incarnation asks to join, so send to that one.
-        return member.status() == MemberStatus.down()
+        return member.status().equals(MemberStatus.down())
             ? Optional.of(any)
             : identified(party, member.uniqueAddress(), any).or(() -> Optional.of(any));
       }

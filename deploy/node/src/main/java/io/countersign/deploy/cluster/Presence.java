@@ -162,7 +162,7 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
     Coordinators seen = Coordinators.seen(cluster, setup);
     if (seen.joined() && !joined) {
       joined = true;
-      ActorRef unused =
+      ActorRef _ =
           Adapter.actorOf(
               getContext(),
               Props.create(MembershipResponder.class, MembershipResponder::new),
@@ -215,7 +215,7 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
       return seen.isMajority() ? RejoinPolicy.View.MAJORITY : RejoinPolicy.View.MINORITY;
     }
     // Akka reports a node as removed until it has been accepted.
-    return cluster.selfMember().status() == MemberStatus.removed()
+    return cluster.selfMember().status().equals(MemberStatus.removed())
         ? RejoinPolicy.View.OUTSIDE
         : RejoinPolicy.View.ACCEPTED;
   }

@@ -153,22 +153,20 @@ public final class NodeConfigReader {
   }
 
   private static Part part(String role, HoconFields fields, BindReader local, Problems problems) {
-    switch (role) {
+    return switch (role) {
       case "agents" -> {
         Optional<NodeConfig.Console> console =
             fields.has("console")
                 ? Optional.of(ConsoleReader.read(fields.object("console"), local, problems))
                 : Optional.empty();
-        return agents(fields.objects("cards"), heldKeys(fields, local), console, problems);
+        yield agents(fields.objects("cards"), heldKeys(fields, local), console, problems);
       }
-      case "coordinator" -> {
-        return CoordinatorReader.part(fields.object("coordinator"), problems);
-      }
+      case "coordinator" -> CoordinatorReader.part(fields.object("coordinator"), problems);
       case "message-server" -> {
         HoconFields server = fields.object("message-server");
         Part part = new MessageServerPart(GuardReader.lockOut(server, problems.list()));
         server.close();
-        return part;
+        yield part;
       }
       case "heartbeat" -> {
         HoconFields heartbeat = fields.object("heartbeat");
@@ -186,23 +184,19 @@ public final class NodeConfigReader {
                         .toList()
                     : List.of());
         heartbeat.close();
-        return part;
+        yield part;
       }
-      case "satellite" -> {
-        return SatelliteReader.part(fields.object("satellite"), problems);
-      }
-      case "service" -> {
-        return ServiceReader.read(fields.object("service"), local, problems);
-      }
+      case "satellite" -> SatelliteReader.part(fields.object("satellite"), problems);
+      case "service" -> ServiceReader.read(fields.object("service"), local, problems);
       default -> {
         problems.add(
             "role must be device, agents, coordinator, heartbeat, satellite, message-server or"
                 + " service, got '"
                 + role
                 + "'");
-        return new AgentsPart(List.of(), List.of());
+        yield new AgentsPart(List.of(), List.of());
       }
-    }
+    };
   }
 
   private static List<Beat.Kind> kinds(String word) {

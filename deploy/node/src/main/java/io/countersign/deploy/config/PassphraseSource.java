@@ -67,7 +67,7 @@ public record PassphraseSource(Path file, String credential, String token) {
 
   /** Stores a passphrase on the token, unless the object exists. */
   public void storeOnToken(byte[] passphrase) {
-    boolean unused =
+    boolean _ =
         onToken((object, pin) -> {
           object.create(pin, passphrase);
           return true;
@@ -77,7 +77,7 @@ public record PassphraseSource(Path file, String credential, String token) {
   /** Deletes the passphrase from its token, if it is on one. */
   public void destroyOnToken() {
     if (!token.isEmpty()) {
-      boolean unused =
+      boolean _ =
           onToken((object, pin) -> {
             object.destroy(pin);
             return true;

@@ -57,6 +57,7 @@ public final class Destruction implements GuardSetup.Destruction {
    * @param shares a directory whose files are all destroyed
    * @param files other files, destroyed before the shares
    */
+  @SuppressWarnings("StreamResourceLeak") // The caller of the listing closes it.
   public Destruction(Path note, Path shares, List<Path> files) {
     this(note, shares, files, Files::list);
   }

@@ -50,7 +50,7 @@ public final class SoftwareHash {
   /** Computes the hash in advance. Errors are left for {@link #ofThisProcess} to report. */
   public static void readAhead() {
     try {
-      Octets unused = ofThisProcess();
+      var _ = ofThisProcess();
     } catch (IOException e) {
       LOG.debug("could not hash the software in advance", e);
     }

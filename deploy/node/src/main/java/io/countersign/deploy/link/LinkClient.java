@@ -89,7 +89,7 @@ public final class LinkClient implements DeviceLink {
       CompletableFuture<SourceQueueWithComplete<ByteString>> own,
       byte[] content,
       Listener listener) {
-    CompletableFuture<Void> unused = own.thenAccept(queue -> linked(queue, listener));
+    CompletableFuture<Void> _ = own.thenAccept(queue -> linked(queue, listener));
     if (content.length > 0) {
       LinkCodec.FromDevice reply = LinkCodec.fromDevice(content);
       listener.answered(reply.to(), reply.message(), reply.about());

@@ -103,7 +103,7 @@ public final class LinkServer implements Outbox {
       CompletableFuture<BoundedSourceQueue<ByteString>> own,
       byte[] content,
       ActorRef<SealedEnvelope> party) {
-    CompletableFuture<Void> unused = own.thenAccept(this::heard);
+    CompletableFuture<Void> _ = own.thenAccept(this::heard);
     if (content.length > 0) {
       party.tell(LinkCodec.toDevice(content));
     }
@@ -115,7 +115,7 @@ public final class LinkServer implements Outbox {
 
   /** Forgets a connection; true if it was the message server's. */
   private synchronized boolean ended(BoundedSourceQueue<ByteString> queue) {
-    boolean current = connection.filter(present -> present == queue).isPresent();
+    boolean current = connection.filter(present -> present.equals(queue)).isPresent();
     if (current) {
       connection = Optional.empty();
     }

@@ -115,7 +115,7 @@ public final class LocalRing {
         return found.get();
       }
       if (started.isAlive()) {
-        boolean unused = started.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = started.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
       } else {
         if (started.exitValue() != 0) {
           end = Math.min(end, System.nanoTime() + TimeUnit.SECONDS.toNanos(OTHER_SECONDS));

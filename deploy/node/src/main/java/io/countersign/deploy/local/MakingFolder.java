@@ -125,7 +125,7 @@ public final class MakingFolder implements AutoCloseable {
   private void endWithProcess(Thread maker) {
     maker.interrupt();
     try {
-      boolean unused = closed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      var _ = closed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       PrivateFiles.deleteTree(path);
     } catch (IOException | InterruptedException e) {
       progress.accept("delete " + path + " by hand, it holds private keys: " + Causes.of(e));

@@ -2,7 +2,6 @@ package io.countersign.deploy.local;
 
 import io.countersign.protocol.internal.io.OpenLockFile;
 import java.io.IOException;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -44,7 +43,7 @@ public final class ProcessLock implements AutoCloseable {
     try {
       if (!lock.tryLock()) {
         waiting.run();
-        FileLock unused = lock.channel().lock();
+        var _ = lock.channel().lock();
       }
       locked = true;
       return new ProcessLock(lock);

@@ -99,7 +99,7 @@ public final class Supervisor implements AutoCloseable {
     if (!names.isEmpty()) {
       copier.reset();
     }
-    names.sort(Comparator.comparing(name -> startOrder(ring.node(name))));
+    names.sort(Comparator.comparingInt(name -> startOrder(ring.node(name))));
     for (String name : names) {
       // A heartbeat source has no connections.
       boolean isHeartbeatSource = ring.node(name).role().equals(Optional.of(Role.HEARTBEAT));
@@ -225,7 +225,7 @@ public final class Supervisor implements AutoCloseable {
       }
       nextStartNanos = System.nanoTime() + watched.gap.toNanos();
       spawn(watched);
-      ScheduledFuture<?> unused =
+      ScheduledFuture<?> _ =
           thread.schedule(() -> poll(), watched.gap.toNanos(), TimeUnit.NANOSECONDS);
     }
   }
@@ -234,7 +234,7 @@ public final class Supervisor implements AutoCloseable {
     watched.process = Optional.of(process);
     watched.startedNanos = System.nanoTime();
     events.accept(watched.node.name() + ": runs already (pid " + process.pid() + ")");
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         ProcessExit.of(process).thenAcceptAsync(ended -> onEnd(watched, Optional.empty()), thread);
   }
 
@@ -243,7 +243,7 @@ public final class Supervisor implements AutoCloseable {
     watched.process = Optional.of(process.toHandle());
     watched.startedNanos = System.nanoTime();
     events.accept(watched.node.name() + ": started (pid " + process.pid() + ")");
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         process
             .onExit()
             .thenAcceptAsync(ended -> onEnd(watched, Optional.of(ended.exitValue())), thread);
@@ -258,7 +258,7 @@ public final class Supervisor implements AutoCloseable {
     watched.shared = Optional.of(node);
     watched.startedNanos = System.nanoTime();
     events.accept(watched.node.name() + ": started in this process");
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         node.onExit()
             .thenAcceptAsync(
                 code ->

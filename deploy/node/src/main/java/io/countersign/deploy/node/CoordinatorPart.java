@@ -17,7 +17,6 @@ import io.countersign.coordinator.CoordinatorLimits;
 import io.countersign.coordinator.CoordinatorLog;
 import io.countersign.coordinator.CoordinatorSetup;
 import io.countersign.coordinator.http.HttpSetup;
-import io.countersign.coordinator.http.internal.WebListener;
 import io.countersign.coordinator.http.internal.routes.ApiServer;
 import io.countersign.coordinator.http.internal.routes.CoordinatorsRoute;
 import io.countersign.coordinator.http.internal.routes.PeerRoutes;
@@ -400,7 +399,7 @@ final class CoordinatorPart implements NodePart {
               () -> group.report(name).withSettings(Map.of(name, sharedSettings())),
               request -> api.answers.answer(request));
       ApiServer.Handler all = new PeerRoutes(keys.ring(), api.opened.peers(), clients);
-      WebListener unused = ApiServer.listen(api.system, all, http(), config.proxies());
+      var _ = ApiServer.listen(api.system, all, http(), config.proxies());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

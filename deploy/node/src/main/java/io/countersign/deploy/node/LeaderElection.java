@@ -148,8 +148,7 @@ final class LeaderElection extends AbstractBehavior<LeaderElection.Message> {
 
   static Behavior<Message> create(Parts parts) {
     return Behaviors.setup(context -> {
-      Persistence unused =
-          Persistence.get(Adapter.toClassic(context.getSystem())); // Connect early.
+      var _ = Persistence.get(Adapter.toClassic(context.getSystem())); // Connect early.
       return create(parts, new ClusterNode(context.getSystem()));
     });
   }

@@ -50,7 +50,7 @@ final class MemberCrashes {
   /** Returns an actor for the role's guardian to watch. It fails once the limit is reached. */
   Behavior<String> alarm() {
     return Behaviors.setup(context -> {
-      var unused = lasting.thenAccept(context.getSelf()::tell);
+      var _ = lasting.thenAccept(context.getSelf()::tell);
       return Behaviors.receiveMessage(cause -> {
         throw new NodeStopException(
             NodeExit.FAULT,

@@ -82,7 +82,7 @@ final class NodeRun {
    * surface later, where the value is used.
    */
   private static void readAhead(AkkaClassLoader loader) {
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         CompletableFuture.runAsync(() -> ClusterSettings.readDefaults(loader))
             .thenRun(SoftwareHash::readAhead);
   }

@@ -46,7 +46,7 @@ public final class StartCheck {
       NodeConfig.Part part = NodeConfigReader.read(conf).part();
       if (part instanceof NodeConfig.DevicePart device) {
         NativeFolder.choose(conf.toAbsolutePath().resolveSibling(""));
-        var unused = DevicePart.engine(device.engine());
+        var _ = DevicePart.engine(device.engine());
       } else if (part instanceof NodeConfig.ServicePart service) {
         ServiceLoader.load(ServiceRole.class).forEach(role -> role.checkSettings(service));
       }

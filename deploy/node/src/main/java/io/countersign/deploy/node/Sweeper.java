@@ -2,7 +2,6 @@ package io.countersign.deploy.node;
 
 import io.countersign.protocol.internal.io.DaemonThreads;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -17,7 +16,7 @@ final class Sweeper implements AutoCloseable {
    */
   Sweeper(String name, Runnable sweep) {
     timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory(name));
-    Future<?> unused = timer.scheduleWithFixedDelay(sweep, 0, SECONDS, TimeUnit.SECONDS);
+    var _ = timer.scheduleWithFixedDelay(sweep, 0, SECONDS, TimeUnit.SECONDS);
   }
 
   @Override

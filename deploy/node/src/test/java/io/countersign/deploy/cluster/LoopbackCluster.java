@@ -144,7 +144,7 @@ final class LoopbackCluster implements AutoCloseable {
                 BootstrapSetup.create(
                     ConfigFactory.parseString(ABRUPT + overrides)
                         .withFallback(settings(name).toConfig(bind))),
-                SSLEngineProviderSetup.create(unused ->
+                SSLEngineProviderSetup.create(_ ->
                     new PinnedSslEngineProvider(
                         tls, ClusterSettings.MAXIMUM_FRAME, limits, new LinkWatch(linkTick))),
                 new RingSetup(ring)));

@@ -221,7 +221,9 @@ class GuardFilesIT {
         .isInstanceOf(IOException.class)
         .hasMessageContaining("Input/output error");
     assertThat(share).doesNotExist();
-    listing.set(Files::list);
+    @SuppressWarnings("StreamResourceLeak") // Destruction closes it.
+    Destruction.Listing working = Files::list;
+    listing.set(working);
     assertThat(destruction.run()).isEmpty();
   }
 

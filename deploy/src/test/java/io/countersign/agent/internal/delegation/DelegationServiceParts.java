@@ -83,7 +83,7 @@ public final class DelegationServiceParts implements DelegationService.Host {
                 Part.refusedBy(
                     EvidenceException.class,
                     () -> {
-                      byte[] unused =
+                      var _ =
                           Objects.requireNonNull(routes.get(Part.selected(calls, input).getKey()))
                               .apply(Part.rest(input));
                     }),

@@ -82,7 +82,7 @@ class SeveralTroublesIT {
                 .mapToObj(i -> all[i])
                 .toList())
         .filter(Trouble::fit)
-        .sorted(Comparator.comparing(List::size))
+        .sorted(Comparator.comparingInt(List::size))
         .toList();
   }
 }

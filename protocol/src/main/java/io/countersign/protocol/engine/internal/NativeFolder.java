@@ -47,7 +47,7 @@ public final class NativeFolder {
   static void removeLeftovers(File folder, long before) {
     File[] found = folder.listFiles((in, name) -> name.matches("conscrypt_openjdk_jni-.*\\.dll"));
     for (File file : found == null ? new File[0] : found) {
-      boolean unused = file.lastModified() < before && file.delete();
+      var _ = file.lastModified() < before && file.delete();
     }
   }
 

@@ -225,7 +225,7 @@ public sealed interface NameRule {
       String[] parts = text.split("/", 2);
       byte[] address =
           IpAddresses.parse(parts[0])
-              .filter(unused -> parts.length == 1 || parts[1].matches("\\d{1,3}"))
+              .filter(_ -> parts.length == 1 || parts[1].matches("\\d{1,3}"))
               .orElseThrow(() -> malformed(text, "an IP address or a range such as 10.0.0.0/8"))
               .toByteArray();
       return of(address, parts.length == 2 ? Integer.parseInt(parts[1]) : address.length * 8);

@@ -82,7 +82,7 @@ public final class TimedSockets extends SocketFactory {
       CompletableFuture<Boolean> written = new CompletableFuture<>();
       int millis = socket.getSoTimeout();
       if (millis > 0) {
-        var unused =
+        var _ =
             written
                 .orTimeout(Math.max(LEAST_MILLIS, millis), TimeUnit.MILLISECONDS)
                 .exceptionally(late -> abort());

@@ -14,16 +14,13 @@ final class EnclosedContent {
   private EnclosedContent() {}
 
   static Optional<Octets> of(WireMessage message) {
-    if (message instanceof DeviceProtocol.Prepare m) {
-      return Optional.ofNullable(m.content());
-    } else if (message instanceof DeviceProtocol.PrepareUse m) {
-      return of(m.prepare());
-    } else if (message instanceof AgentProtocol.AskApproval m) {
-      return Optional.ofNullable(m.content());
-    } else if (message instanceof AgentProtocol.AskChainedApproval m) {
-      return Optional.ofNullable(m.content());
-    }
-    return Optional.empty();
+    return switch (message) {
+      case DeviceProtocol.Prepare m -> Optional.ofNullable(m.content());
+      case DeviceProtocol.PrepareUse m -> of(m.prepare());
+      case AgentProtocol.AskApproval m -> Optional.ofNullable(m.content());
+      case AgentProtocol.AskChainedApproval m -> Optional.ofNullable(m.content());
+      default -> Optional.empty();
+    };
   }
 
   /**
@@ -32,18 +29,18 @@ final class EnclosedContent {
    * @throws WireException {@code wire:type} if messages of its type carry none
    */
   static WireMessage with(WireMessage message, @Nullable Octets content) {
-    if (message instanceof DeviceProtocol.Prepare m) {
-      return with(m, content);
-    } else if (message instanceof DeviceProtocol.PrepareUse m) {
-      return new DeviceProtocol.PrepareUse(with(m.prepare(), content), m.use());
-    } else if (message instanceof AgentProtocol.AskApproval m) {
-      return new AgentProtocol.AskApproval(
-          m.request(), m.agent(), m.device(), m.signedRequest(), content);
-    } else if (message instanceof AgentProtocol.AskChainedApproval m) {
-      return new AgentProtocol.AskChainedApproval(
-          m.request(), m.agent(), m.device(), m.signedRequest(), content, m.chain());
-    }
-    throw new WireException("wire:type", Wire.typeOf(message) + " carries no content");
+    return switch (message) {
+      case DeviceProtocol.Prepare m -> with(m, content);
+      case DeviceProtocol.PrepareUse m ->
+          new DeviceProtocol.PrepareUse(with(m.prepare(), content), m.use());
+      case AgentProtocol.AskApproval m ->
+          new AgentProtocol.AskApproval(
+              m.request(), m.agent(), m.device(), m.signedRequest(), content);
+      case AgentProtocol.AskChainedApproval m ->
+          new AgentProtocol.AskChainedApproval(
+              m.request(), m.agent(), m.device(), m.signedRequest(), content, m.chain());
+      default -> throw new WireException("wire:type", Wire.typeOf(message) + " carries no content");
+    };
   }
 
   private static DeviceProtocol.Prepare with(DeviceProtocol.Prepare m, @Nullable Octets content) {

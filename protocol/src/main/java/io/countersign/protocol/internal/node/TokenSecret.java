@@ -43,12 +43,12 @@ public final class TokenSecret {
 
   /** Stores a passphrase, unless an object has this label already. */
   public void create(byte[] pin, byte[] passphrase) {
-    boolean unused = using((module, token) -> module.addData(token, pin, uri.object(), passphrase));
+    boolean _ = using((module, token) -> module.addData(token, pin, uri.object(), passphrase));
   }
 
   /** Deletes the object, if it exists. */
   public void destroy(byte[] pin) {
-    boolean unused = using((module, token) -> module.destroyData(token, pin, uri.object()));
+    boolean _ = using((module, token) -> module.destroyData(token, pin, uri.object()));
   }
 
   private <T> T using(BiFunction<Cryptoki, Cryptoki.Token, T> action) {

@@ -152,7 +152,7 @@ final class CertificateLimits {
       Bound.MAX_PATH_LENGTH.in(limits).ifPresent(most -> requirePath(basic.orElseThrow(), most));
       names.requireConstraints(
           extension(Extension.nameConstraints, NameConstraints::getInstance)
-              .filter(unused ->
+              .filter(_ ->
                   certificate
                       .getExtensions()
                       .getExtension(Extension.nameConstraints)

@@ -267,7 +267,7 @@ public final class SigningRule {
   private static Optional<Violation> checkChain(
       Ring.KeySet key, SigningRequest request, byte[] content) {
     try {
-      ChainApproval unused = ChainApproval.requireRequest(key, request, content);
+      var _ = ChainApproval.requireRequest(key, request, content);
       return Optional.empty();
     } catch (EvidenceException e) {
       return violation(Reason.KIND, "this chain cannot be imported (" + e.getMessage() + ")");
@@ -289,7 +289,7 @@ public final class SigningRule {
 
   private static Optional<Violation> checkUnlock(SigningRequest request, @Nullable Octets content) {
     try {
-      UnlockDocument unused = UnlockDocument.read(request, content);
+      var _ = UnlockDocument.read(request, content);
       return Optional.empty();
     } catch (EvidenceException e) {
       return violation(Reason.KIND, String.valueOf(e.getMessage()));

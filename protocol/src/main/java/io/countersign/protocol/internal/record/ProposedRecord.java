@@ -74,7 +74,7 @@ public final class ProposedRecord {
     }
     if (!request.key().equals(RingRecord.SWA)) {
       if (document != null && OwnerConsent.isConsent(document.toByteArray())) {
-        OwnerConsent unused = OwnerConsent.read(document.toByteArray(), ring);
+        var _ = OwnerConsent.read(document.toByteArray(), ring);
       }
       return;
     }

@@ -55,7 +55,7 @@ public final class AddressSecrets {
     for (String value :
         arguments.stream()
             .map(argument -> argument.replaceFirst("^-[\\w-]+=", ""))
-            .sorted(Comparator.comparing(String::length).reversed())
+            .sorted(Comparator.comparingInt(String::length).reversed())
             .toList()) {
       Matcher url = TYPED_URL.matcher(value);
       Matcher bare = BARE_LOGIN.matcher(value);

@@ -76,7 +76,7 @@ public final class OffersAtCard {
     Keepers keepers = group.keepers();
     try {
       keepers.names().forEach(name -> Name.require("agent", name));
-      IdentityPublicKey unused = IdentityPublicKey.fromSpki(payload.recipient().toByteArray());
+      var _ = IdentityPublicKey.fromSpki(payload.recipient().toByteArray());
       if (keepers.obstacle().isPresent()
           || group.shares().size() != keepers.cards().size()
           || !keepers.threshold().equals(new Threshold(group.sharing().t(), group.sharing().n()))) {

@@ -46,7 +46,7 @@ public record UnwrapDocument(
     requireWhat(what);
     without.forEach(device -> Name.require("device", device));
     try {
-      IdentityPublicKey unused = IdentityPublicKey.fromSpki(recipient.toByteArray());
+      var _ = IdentityPublicKey.fromSpki(recipient.toByteArray());
     } catch (IllegalArgumentException notAKey) {
       throw new EvidenceException(CHECK, "the recipient is not a P-256 public key");
     }

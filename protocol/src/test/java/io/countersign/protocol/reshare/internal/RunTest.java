@@ -140,7 +140,7 @@ class RunTest {
     for (List<Trial> trials :
         List.of(
             Collections.nCopies(3, all.get(0)),
-            Stream.concat(all.stream(), all.stream()).toList())) {
+            Stream.of(all, List.copyOf(all)).flatMap(List::stream).toList())) {
       assertThatThrownBy(() -> RUN.verifyTrials(ORDER.source(), trials))
           .hasMessageContaining("one trial of each");
     }

@@ -30,7 +30,7 @@ public final class FairQueue<T> {
   }
 
   private static <T> Comparator<Place<T>> byUrgency() {
-    return Comparator.<Place<T>, Urgency>comparing(Place::urgency).thenComparing(Place::number);
+    return Comparator.<Place<T>, Urgency>comparing(Place::urgency).thenComparingLong(Place::number);
   }
 
   public Optional<T> next() {

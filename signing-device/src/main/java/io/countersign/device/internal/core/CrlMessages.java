@@ -103,7 +103,7 @@ final class CrlMessages {
 
   private static X509Certificate certificate(Ring.KeySet key, Octets der) {
     try {
-      Octets unused = verified(key, der);
+      var _ = verified(key, der);
       return Certificates.read(der);
     } catch (CertificateException | IllegalArgumentException e) {
       throw malformed("no certificate: " + e.getMessage());

@@ -445,16 +445,20 @@ public final class DeviceCore {
       return failed(step, id, waiting, over.get(), computed.now());
     }
     DeviceProtocol answer;
-    if (computed.outcome() instanceof Job.HopMade made) {
-      step = step.act(new HopAnswered(id.request(), id.attempt(), made.hop()));
-      answer = Replies.hopSigned(id.request(), attempt.get(), made.hop());
-    } else if (computed.outcome() instanceof Job.ProofMade made) {
-      step = step.act(new Proved(id.request(), id.attempt(), made.proof()));
-      answer = Replies.proved(id.request(), attempt.get(), made.proof());
-    } else if (computed.outcome() instanceof Job.PartialMade made) {
-      answer = Replies.partiallySigned(id.request(), attempt.get(), made);
-    } else {
-      throw new IllegalStateException("no handler for " + computed.outcome().getClass().getName());
+    switch (computed.outcome()) {
+      case Job.HopMade made -> {
+        step = step.act(new HopAnswered(id.request(), id.attempt(), made.hop()));
+        answer = Replies.hopSigned(id.request(), attempt.get(), made.hop());
+      }
+      case Job.ProofMade made -> {
+        step = step.act(new Proved(id.request(), id.attempt(), made.proof()));
+        answer = Replies.proved(id.request(), attempt.get(), made.proof());
+      }
+      case Job.PartialMade made ->
+          answer = Replies.partiallySigned(id.request(), attempt.get(), made);
+      default ->
+          throw new IllegalStateException(
+              "no handler for " + computed.outcome().getClass().getName());
     }
     for (String to : waiting) {
       step = step.send(to, answer);

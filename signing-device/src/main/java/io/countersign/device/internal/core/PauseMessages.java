@@ -102,7 +102,7 @@ record PauseMessages(Ring ring, Ring.Party self, UnaryOperator<Octets> identity)
 
   private Step hold(Step step, SignedPause pause, String voucher, Instant now) {
     if (voucher.isEmpty() || ring.policy().kind(pause.pause().person()) != AgentKind.PERSON) {
-      SignedPause unused = SignedPause.verified(pause.text(), ring, now);
+      var _ = SignedPause.verified(pause.text(), ring, now);
     } else {
       pause.requireAuthentic(ring);
       pause.pause().requireResumable(ring, now);

@@ -47,6 +47,6 @@ public final class ExternalCheckpoints {
       }
       entries.add(finding.entry());
     }
-    return entries;
+    return List.copyOf(entries);
   }
 }

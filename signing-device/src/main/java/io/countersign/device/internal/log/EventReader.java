@@ -91,7 +91,7 @@ public final class EventReader {
     }
     if (record.kind().equals(EventWriter.RESUME)) {
       String text = record.text(EventWriter.RESUME);
-      Resume unused = Resume.read(text);
+      var _ = Resume.read(text);
       return new DeviceEvent.PauseNoted(
           SignedPause.read(record.text(EventWriter.PAUSE)),
           Optional.of(text),

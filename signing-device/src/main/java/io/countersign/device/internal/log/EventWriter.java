@@ -162,30 +162,35 @@ public final class EventWriter {
     Map<String, Object> body = new HashMap<>();
     body.put("attempt", act.attempt());
     String kind;
-    if (act instanceof Voted voted) {
-      kind = VOTE;
-      vote(voted, body);
-    } else if (act instanceof Released released) {
-      kind = RELEASE;
-      body.put("header", released.header().toString());
-      body.put("votes", votes(released.votes()));
-    } else if (act instanceof HopStarted started) {
-      kind = HOP_START;
-      body.put("header", started.header().toString());
-      body.put("position", started.position());
-      body.put("earlier", started.earlier().hex());
-      body.put("votes", votes(started.votes()));
-    } else if (act instanceof HopAnswered answered) {
-      kind = HOP_ANSWER;
-      body.put("device", answered.hop().device());
-      body.put("y", answered.hop().y().hex());
-      body.put("proof", answered.hop().proof().hex());
-      body.put("signature", answered.hop().signature().hex());
-    } else if (act instanceof Proved proved) {
-      kind = PROOF;
-      body.put("proof", proved.proof().hex());
-    } else {
-      throw new IllegalStateException("no handler for " + act.getClass().getName());
+    switch (act) {
+      case Voted voted -> {
+        kind = VOTE;
+        vote(voted, body);
+      }
+      case Released released -> {
+        kind = RELEASE;
+        body.put("header", released.header().toString());
+        body.put("votes", votes(released.votes()));
+      }
+      case HopStarted started -> {
+        kind = HOP_START;
+        body.put("header", started.header().toString());
+        body.put("position", started.position());
+        body.put("earlier", started.earlier().hex());
+        body.put("votes", votes(started.votes()));
+      }
+      case HopAnswered answered -> {
+        kind = HOP_ANSWER;
+        body.put("device", answered.hop().device());
+        body.put("y", answered.hop().y().hex());
+        body.put("proof", answered.hop().proof().hex());
+        body.put("signature", answered.hop().signature().hex());
+      }
+      case Proved proved -> {
+        kind = PROOF;
+        body.put("proof", proved.proof().hex());
+      }
+      default -> throw new IllegalStateException("no handler for " + act.getClass().getName());
     }
     return LogEntry.of(kind, act.request().hex(), body);
   }

@@ -146,7 +146,7 @@ final class AgentCalls {
   private String holder(Supplier<AgentCall> authentic) {
     try {
       AgentCall call = authentic.get();
-      Set<String> unused = requireFresh(call);
+      var _ = requireFresh(call);
       return call.agent();
     } catch (EvidenceException e) {
       Problem refused = Problem.refused(e, Optional.empty());
@@ -166,7 +166,7 @@ final class AgentCalls {
    */
   void requireStillValid(Request request) {
     try {
-      AgentCall unused = authentic(request);
+      var _ = authentic(request);
     } catch (EvidenceException e) {
       throw Problem.refused(e, Optional.empty());
     }

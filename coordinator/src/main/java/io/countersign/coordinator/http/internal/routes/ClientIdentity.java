@@ -37,7 +37,7 @@ final class ClientIdentity {
    * @throws Problem {@code not-a-requester}
    */
   static void requireRequester(String name, Ring ring) {
-    String unused =
+    String _ =
         requireRequester(
             ring.party(name)
                 .orElseThrow(() -> Problem.notARequester("the ring has no party " + name)));

@@ -164,7 +164,7 @@ final class InboxRoutes {
 
   /** Authenticates a call. Malformed parameters are rejected before its nonce is spent. */
   private CompletionStage<Caller> caller(Request request, Optional<String> evidence) {
-    Duration unused = Routes.waitOf(request, setup);
+    var _ = Routes.waitOf(request, setup);
     Optional<String> principal = request.query().get("for");
     if (!principal.map(Name::isValid).orElse(true)) {
       throw Problem.badRequest("for must be the name of a person or role");
@@ -254,7 +254,7 @@ final class InboxRoutes {
 
   private CompletionStage<Reply> readDecision(
       Request request, Optional<String> card, String id, String type) {
-    Duration unused = Routes.waitOf(request, setup);
+    var _ = Routes.waitOf(request, setup);
     return bodies
         .read(request, card, EvidenceBody.class)
         .thenCompose(body ->

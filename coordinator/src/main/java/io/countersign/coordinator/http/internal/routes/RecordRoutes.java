@@ -119,7 +119,7 @@ final class RecordRoutes {
           } else if (TokenRoutes.bearerToken(request).isPresent()) {
             ClientIdentity.requireRequester(requester, setup.ring());
           } else {
-            String unused = ClientIdentity.requester(request, setup.ring());
+            var _ = ClientIdentity.requester(request, setup.ring());
           }
           return answer;
         });
@@ -169,7 +169,7 @@ final class RecordRoutes {
           Executor later =
               CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS, disk);
           return CompletableFuture.runAsync(() -> {}, later)
-              .thenCompose(unused -> applied(sequence, polls - 1));
+              .thenCompose(_ -> applied(sequence, polls - 1));
         });
   }
 

@@ -124,7 +124,7 @@ final class RequestRoutes {
 
   /** Rejects a malformed {@code wait} first, even if the operation does not wait. */
   private void requireValidWait(Request request) {
-    Duration unused = Routes.waitOf(request, setup);
+    var _ = Routes.waitOf(request, setup);
   }
 
   private CompletionStage<Reply> show(Request request, Octets id, String requester) {

@@ -261,7 +261,7 @@ final class Routes {
     return concat(
         pathPrefix("inbox", () -> inbox.routes(request, Optional.of(card))),
         openPgp.read(() -> {
-          String unused = calls.caller(request, Optional.empty());
+          var _ = calls.caller(request, Optional.empty());
         }),
         path("records/NUMBER", sequence -> onCardGet(request, () -> records.showToCard(sequence))),
         path("attachments/HASH", sha256 -> onCardGet(request, () -> attachments.show(sha256))));
@@ -270,7 +270,7 @@ final class Routes {
   /** Spends the card's call, and then reads. */
   private Route onCardGet(Request request, Supplier<CompletionStage<Reply>> read) {
     return onGet(() -> {
-      String unused = calls.caller(request, Optional.empty());
+      var _ = calls.caller(request, Optional.empty());
       return read.get();
     });
   }

@@ -173,6 +173,6 @@ final class ChainFindings {
       steps.add(Step.byHand("add its issuers' renewed certificates to " + file));
     }
     steps.add(signing(key, "ca", "import", file, "--key", key));
-    return steps;
+    return List.copyOf(steps);
   }
 }

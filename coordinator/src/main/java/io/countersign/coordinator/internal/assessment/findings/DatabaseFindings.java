@@ -69,7 +69,7 @@ public final class DatabaseFindings {
         replication(subject, server, written).ifPresent(all::add);
       }
     }
-    return all;
+    return List.copyOf(all);
   }
 
   private static Optional<Finding> replication(String subject, Member server, long written) {

@@ -80,8 +80,15 @@ record SiteProtection(Facts facts) {
     for (String site : sites) {
       String host = RingHosts.host(ring.party(site).orElseThrow());
       String name = site + RingSites.COORDINATOR_SUFFIX;
-      String command = "node new %s --role coordinator --address %s:7103 --api %s:7443";
-      steps.add(Cures.at(ring, site, Cures.run(command.formatted(name, host, host), List.of())));
+
+      steps.add(
+          Cures.at(
+              ring,
+              site,
+              Cures.run(
+                  "node new %s --role coordinator --address %s:7103 --api %s:7443"
+                      .formatted(name, host, host),
+                  List.of())));
     }
     List<String> requests =
         sites.stream().map(site -> site + RingSites.COORDINATOR_SUFFIX + ".join").toList();

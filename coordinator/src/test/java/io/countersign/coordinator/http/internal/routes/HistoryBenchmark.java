@@ -84,7 +84,7 @@ public final class HistoryBenchmark {
     for (int round = -WARM_UP; round < ROUNDS; round++) {
       for (int size = 0; size < SIZES.length; size++) {
         long start = System.nanoTime();
-        HttpResponse<String> unused = get(apis.get(size), node, query);
+        var _ = get(apis.get(size), node, query);
         nanos[size][Math.max(0, round)] = System.nanoTime() - start;
       }
     }

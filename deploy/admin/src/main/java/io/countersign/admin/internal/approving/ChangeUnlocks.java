@@ -103,7 +103,7 @@ public final class ChangeUnlocks {
       throws IOException, InterruptedException {
     for (Part part : parts) {
       try {
-        Decision unused =
+        var _ =
             PreparedApproval.of(
                     part.seat(),
                     part.asked(),
@@ -120,7 +120,7 @@ public final class ChangeUnlocks {
   public void dissent(String act, String reason, Listener listener) throws InterruptedException {
     for (Part part : parts) {
       try {
-        Decision unused = Dissents.submit(part.seat(), part.asked(), act, reason, listener);
+        var _ = Dissents.submit(part.seat(), part.asked(), act, reason, listener);
       } catch (ApiException | AdminException e) {
         reportRefusal(part, e, listener);
       }

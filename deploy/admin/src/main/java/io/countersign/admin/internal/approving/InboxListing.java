@@ -262,7 +262,7 @@ public record InboxListing(
           releaseOf(entry)
               .map(release -> release.parts().get(0).id().hex())
               .orElse(entry.summary().id());
-      grouped.computeIfAbsent(first, unused -> new ArrayList<>()).add(entry);
+      grouped.computeIfAbsent(first, _ -> new ArrayList<>()).add(entry);
     }
     return List.copyOf(grouped.values());
   }

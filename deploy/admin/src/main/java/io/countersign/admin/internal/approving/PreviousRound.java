@@ -97,7 +97,7 @@ final class PreviousRound {
     }
     if (directory.isEmpty()) {
       lines.add("          add --document DIR to check a checksum list against that round");
-      return lines;
+      return List.copyOf(lines);
     }
     PreviousRound round = new PreviousRound(new CopyPairing(directory.get()), signed);
     for (ReleaseBatches.Part part : batches.parts()) {
@@ -105,7 +105,7 @@ final class PreviousRound {
         lines.addAll(round.checksums(entry));
       }
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   /**
@@ -140,7 +140,7 @@ final class PreviousRound {
           new ReleaseFinder(person, Approver::asked).visible(person, part).ifPresent(found::add);
         }
       }
-      return found;
+      return List.copyOf(found);
     } catch (EvidenceException unverifiable) {
       return List.of();
     }

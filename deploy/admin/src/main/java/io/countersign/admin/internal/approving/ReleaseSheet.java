@@ -139,8 +139,8 @@ public record ReleaseSheet(
   /** Groups the keys by a text, so that a text which holds for several stands once. */
   private <T> Map<T, List<String>> byKeys(Function<Sheet, T> text) {
     Map<T, List<String>> keys = new LinkedHashMap<>();
-    batches.forEach(batch ->
-        keys.computeIfAbsent(text.apply(batch), unused -> new ArrayList<>()).add(key(batch)));
+    batches.forEach(
+        batch -> keys.computeIfAbsent(text.apply(batch), _ -> new ArrayList<>()).add(key(batch)));
     return keys;
   }
 

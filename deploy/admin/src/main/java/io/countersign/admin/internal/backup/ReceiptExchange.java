@@ -67,7 +67,7 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
           all.texts().stream()
               .filter(text -> !theirs.get().contains(text) && isAcceptable(text))
               .toList();
-      Optional<String> unused = send(lacking, api.connections().connections());
+      var _ = send(lacking, api.connections().connections());
     }
     return all;
   }
@@ -77,7 +77,7 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
    * the backups themselves are intact.
    */
   void deliver(List<String> receipts, Listener listener) throws IOException, InterruptedException {
-    CopyReceipts unused = keep(receipts);
+    var _ = keep(receipts);
     send(receipts, coordinators())
         .ifPresent(why ->
             listener.progress(
@@ -245,7 +245,7 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
     for (CoordinatorConnection line : lines) {
       try {
         for (String receipt : receipts) {
-          byte[] unused =
+          byte[] _ =
               line.send(
                   PATH + "?receipt=" + receipt,
                   TIMEOUT,

@@ -72,7 +72,7 @@ public final class ImportedCertificates {
     KeyCertificates certificates = new KeyCertificates(session.access());
     Optional<Octets> known = certificates.get(key);
     if (known.isPresent()) {
-      Octets unused = certificates.put(key, known.get(), /* replace= */ false);
+      var _ = certificates.put(key, known.get(), /* replace= */ false);
     }
     return known.isPresent();
   }

@@ -73,7 +73,7 @@ final class OrderUnlocks {
   void cancel() throws InterruptedException {
     for (RequestView view : filed.isEmpty() ? List.<RequestView>of() : session.api().requests()) {
       if (filed.contains(view.id()) && !view.over()) {
-        RequestView unused = session.api().cancel(view.id());
+        var _ = session.api().cancel(view.id());
       }
     }
   }

@@ -221,7 +221,7 @@ final class RecordProposal {
           && !other.over()
           && other.requester().equals(session.config().requester())
           && consents.isSuperseded(other)) {
-        RequestView unused = session.api().cancel(other.id());
+        var _ = session.api().cancel(other.id());
       }
     }
   }

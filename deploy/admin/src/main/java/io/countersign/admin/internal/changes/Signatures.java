@@ -237,7 +237,7 @@ public final class Signatures {
 
   private void submit(PendingRequests.Spec spec) throws IOException, InterruptedException {
     try {
-      RequestView unused =
+      var _ =
           session
               .api()
               .submit(session.requests().of(spec).jws().text(), spec.content().orElse(null));

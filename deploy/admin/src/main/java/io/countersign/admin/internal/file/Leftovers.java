@@ -51,7 +51,7 @@ public final class Leftovers {
       return false;
     }
     try {
-      EvidenceFile unused = EvidenceFile.parse(Files.readAllBytes(file));
+      var _ = EvidenceFile.parse(Files.readAllBytes(file));
       return true;
     } catch (EvidenceException e) {
       return false;

@@ -51,7 +51,7 @@ public record ConsoleSettings(
   /** Checks the given settings against the ring. */
   public void check(Ring ring) {
     if (!url.isEmpty()) {
-      URI unused = origin();
+      var _ = origin();
     }
     if (!listen.isEmpty()) {
       JoinRequest.endpoint(listen);

@@ -107,7 +107,7 @@ public final class HeldKeyNodes {
     RingFolder folder = here.existing();
     if (!has(node)) {
       if (folder.nodeNames().contains(node)) {
-        NodeConfig unused = NodeConfigReader.read(folder.node(node).config());
+        var _ = NodeConfigReader.read(folder.node(node).config());
       }
       throw new AdminException(
           Reason.LOCAL,

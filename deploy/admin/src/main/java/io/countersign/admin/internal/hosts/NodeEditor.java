@@ -38,7 +38,7 @@ public record NodeEditor(RingHome here, String name) {
     settings.check(ring);
     ConfigFile file = new ConfigFile(node.config());
     if (settings.console().isGiven() && site.is(name)) {
-      boolean unused = site.addConsole(name, file);
+      var _ = site.addConsole(name, file);
     }
     if (config.role() == Role.AGENTS && card != null && pin != null) {
       host(ring, file, card, pin);

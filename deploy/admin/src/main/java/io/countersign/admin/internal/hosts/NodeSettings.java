@@ -88,7 +88,7 @@ public record NodeSettings(
           "--operators: the ring has no approver '" + Name.printable(name) + "'");
     }
     if (!operators.isEmpty()) {
-      SatelliteOperators unused = new SatelliteOperators(operators, needed);
+      var _ = new SatelliteOperators(operators, needed);
     }
     if (!heldKeys.isEmpty()) {
       JoinRequest.endpoint(heldKeys);
@@ -138,29 +138,32 @@ public record NodeSettings(
     if (!isFor(role)) {
       return;
     }
-    if (role == Role.SATELLITE) {
-      config.set(
-          "satellite.operators",
-          operators.stream()
-              .map(ConfigUtil::quoteString)
-              .collect(Collectors.joining(", ", "[", "]")));
-      config.set("satellite.operators-needed", Integer.toString(needed));
-    } else if (role == Role.AGENTS) {
-      if (!heldKeys.isEmpty()) {
-        putHeldKeys(config, Endpoint.parse(heldKeys));
+    switch (role) {
+      case Role.SATELLITE -> {
+        config.set(
+            "satellite.operators",
+            operators.stream()
+                .map(ConfigUtil::quoteString)
+                .collect(Collectors.joining(", ", "[", "]")));
+        config.set("satellite.operators-needed", Integer.toString(needed));
       }
-      console.applyTo(config, listener);
-    } else if (role == Role.HEARTBEAT) {
-      putTargets(config, targets);
-    } else {
-      copySecret(
-          Objects.requireNonNull(password),
-          PrivateFiles.folder(config.folder().resolve("keys")).resolve("database.password"));
-      config.remove("coordinator.peers");
-      config.set(
-          role.label() + ".database",
-          "{ url = %s, user = %s, password-file = keys/database.password }"
-              .formatted(ConfigUtil.quoteString(url), ConfigUtil.quoteString(user)));
+      case Role.AGENTS -> {
+        if (!heldKeys.isEmpty()) {
+          putHeldKeys(config, Endpoint.parse(heldKeys));
+        }
+        console.applyTo(config, listener);
+      }
+      case Role.HEARTBEAT -> putTargets(config, targets);
+      default -> {
+        copySecret(
+            Objects.requireNonNull(password),
+            PrivateFiles.folder(config.folder().resolve("keys")).resolve("database.password"));
+        config.remove("coordinator.peers");
+        config.set(
+            role.label() + ".database",
+            "{ url = %s, user = %s, password-file = keys/database.password }"
+                .formatted(ConfigUtil.quoteString(url), ConfigUtil.quoteString(user)));
+      }
     }
   }
 

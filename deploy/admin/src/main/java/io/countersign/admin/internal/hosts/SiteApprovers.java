@@ -185,7 +185,7 @@ public record SiteApprovers(RingHome here) {
   /** Keeps root from starting a node that was just installed, if it is dormant. */
   public void leaveOff(String node) throws IOException {
     if (isDormant(node)) {
-      boolean unused = UnitCalls.ask(UnitCalls.Verb.LEAVE_OFF, node);
+      var _ = UnitCalls.ask(UnitCalls.Verb.LEAVE_OFF, node);
     }
   }
 

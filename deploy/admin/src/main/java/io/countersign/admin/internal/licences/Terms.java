@@ -26,7 +26,7 @@ public record Terms(String product, String version, Instant end, String recipien
             Licence.of(
                 issuer, product, new Version(version), sha256, size, Instant.now(), end, recipient);
     // A wrong term or size is reported before a large file is read.
-    Licence unused = checked(() -> withHash.apply("0".repeat(64)));
+    Licence _ = checked(() -> withHash.apply("0".repeat(64)));
     return withHash.apply(DocumentDigests.hash("SHA-256", input).hex());
   }
 

@@ -90,7 +90,7 @@ final class Greeter implements AutoCloseable {
   /** Greets an address from now on. */
   void add(InetAddress address) {
     if (failures.size() < MOST_ADDRESSES && failures.putIfAbsent(address, "") == null) {
-      ScheduledFuture<?> unused =
+      ScheduledFuture<?> _ =
           threads.scheduleWithFixedDelay(
               () -> greet(address), 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }

@@ -94,7 +94,7 @@ final class OwnLaptop {
   void deleteHosts() {
     for (Path party : parties()) {
       // If one stays, the next meeting replaces it.
-      boolean unused = party.resolve(MeetingHosts.FILE).toFile().delete();
+      var _ = party.resolve(MeetingHosts.FILE).toFile().delete();
     }
   }
 

@@ -4,7 +4,6 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.client.ClientException;
-import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.client.internal.Coordinators;
 import io.countersign.client.internal.OidcIssuer;
@@ -144,7 +143,7 @@ public record OidcSession(RingAccess access, Listener listener, EvidenceFetcher 
 
   private boolean has(String id) throws InterruptedException {
     try {
-      Answer unused = access.submitter().await(id, Duration.ZERO);
+      var _ = access.submitter().await(id, Duration.ZERO);
       return true;
     } catch (ClientException e) {
       if (e.status() != NOT_FOUND) {

@@ -154,7 +154,7 @@ public final class RequesterFiles {
 
   static Outcome probe(CoordinatorConnection line, Duration timeout) throws InterruptedException {
     try {
-      byte[] unused = line.send("/v1/challenge", timeout, HttpRequest.Builder::GET);
+      byte[] _ = line.send("/v1/challenge", timeout, HttpRequest.Builder::GET);
       return Outcome.ANSWERED;
     } catch (ClientException e) {
       if (e.status() != 0) {

@@ -294,7 +294,7 @@ public record CiLookup(Listener listener) {
 
   private static Optional<String> issuerProblem(String issuer) throws InterruptedException {
     try {
-      Map<String, String> unused = OidcIssuer.keys(issuer);
+      var _ = OidcIssuer.keys(issuer);
       return Optional.empty();
     } catch (IOException | EvidenceException e) {
       return Optional.of(

@@ -83,7 +83,7 @@ record KeyFiles(RingFolder folder, ProjectFiles files, Listener listener) {
     }
     PublishedKey published = PublishedKey.read(files.setup().published().get());
     if (group == FormatGroup.OPENPGP) {
-      Octets unused =
+      var _ =
           new KeyCertificates(session.access())
               .put(key.name(), published.content(), /* replace= */ false);
     } else if (!published.holds(key.verificationKey())) {

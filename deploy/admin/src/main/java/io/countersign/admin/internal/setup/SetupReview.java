@@ -17,7 +17,6 @@ import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.evidence.internal.request.FirstCertification;
 import java.io.IOException;
-import java.security.PublicKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -39,7 +38,7 @@ public record SetupReview(Plan plan, SetupBlock setup) {
       }
     }
     if (setup.published().isPresent()) {
-      List<PublicKey> unused = PublishedKey.read(setup.published().get()).keys();
+      var _ = PublishedKey.read(setup.published().get()).keys();
     }
   }
 

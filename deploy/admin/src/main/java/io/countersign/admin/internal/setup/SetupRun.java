@@ -159,7 +159,7 @@ public record SetupRun(
   private void awaitSites(Session session) throws InterruptedException {
     listener.progress("waiting for the sites' nodes");
     try {
-      StatusView unused = new Readiness(session.api(), listener::progress).await(List.of(), START);
+      StatusView _ = new Readiness(session.api(), listener::progress).await(List.of(), START);
     } catch (AdminException e) {
       throw new AdminException(
           Reason.REMOTE,

@@ -3,7 +3,6 @@ package io.countersign.admin.internal.setup;
 import io.countersign.admin.ApproverClient;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.file.PublicKeyFile;
-import io.countersign.client.Outcome;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.deploy.local.TrialCards;
 import io.countersign.deploy.tls.Secrets;
@@ -55,7 +54,7 @@ public record TrialSetup(TrialCards cards, Path cache) {
               cards.card(name).toString(), pin, connection, cache, Listener.SILENT)) {
         for (String id : person.waiting()) {
           if (requests.contains(id)) {
-            Outcome unused = person.approve(person.read(id));
+            var _ = person.approve(person.read(id));
           }
         }
       } finally {

@@ -11,65 +11,10 @@ import java.util.Objects;
 
 /** The files with which a CI system builds and signs a release. */
 final class Workflows {
-  private static final String GITHUB =
-      """
-      # A tag builds the release and asks the ring. Once people have approved, collect gets the signatures.
-      name: Signed release
-      on:
-        push:
-          tags: ['v*']
-      permissions: {}
-      env:
-        COUNTERSIGN_CLIENT_URL: %1$s
-        COUNTERSIGN_CLIENT_SHA256: '%2$s'
-      jobs:
-        build:
-          if: startsWith(github.ref, 'refs/tags/')
-          runs-on: ubuntu-latest
-          permissions: {contents: read, id-token: write}
-          steps:
-            - uses: %3$s
-              # The build sees the same history and tags as one in an approver's clone.
-              with: {fetch-depth: 0}
-            # Your own steps, which leave the files in dist.
-            - run: make dist
-            - uses: ./.github/actions/countersign
-              with: {step: ask}
-        collect:
-          needs: build
-      %6$s\
-              with: {step: collect, require: compared=2}
-      %4$s      # Your own steps, which publish %5$s. Archive each release's evidence privately, because it names people.
-            - run: make publish
-              env: {GH_TOKEN: '${{ github.token }}'}
-      """;
 
   /** Ends the job that collects the first round, and begins the one that collects the second. */
-  private static final String GITHUB_SECOND_ROUND =
-      """
-            # Signing has changed files, so their checksums need a second approval. Make other indexes before this step.
-            - run: |
-      %s\
-            - uses: ./.github/actions/countersign
-              with: {step: ask, list: indexes.conf, after: signing.conf, artifact: indexes}
-        publish:
-          needs: collect
-      %s\
-              # Ends with 'verify --list' of both rounds.
-              with: {step: collect, list: indexes.conf, after: signing.conf, artifact: indexes, require: compared=2}
-      """;
-
-  private static final String GITHUB_COLLECTING_JOB =
-      """
-          runs-on: ubuntu-latest
-          environment: release
-      %s\
-          steps:
-            - uses: %s
-            - uses: ./.github/actions/countersign
-      """;
-
   private static final String MAY_READ = "permissions: {contents: read, id-token: write}";
+
   private static final String MAY_PUBLISH =
       """
       # A GitHub release needs contents: write. For GitHub Packages, add packages: write.
@@ -92,64 +37,10 @@ final class Workflows {
    * Another pipeline can include this one. GitLab merges jobs of the same name, and has only one
    * {@code workflow}, so the jobs have uncommon names and their own rules.
    */
-  private static final String GITLAB =
-      """
-      # A tag builds the release and asks the ring. Once people have approved, start sign-collect.
-      # To add this to a pipeline that you have, see docs/reference/ci-jobs.md#gitlab.
-      include:
-        - component: $CI_SERVER_FQDN/$CI_PROJECT_PATH/countersign@$CI_COMMIT_SHA
-          inputs: &signing
-            client-url: %s
-            client-sha256: '%s'
-            audience: %s
-            require: compared=2
-            needs: [release-build]
-      %s\
-      release-build:
-        stage: deploy
-        rules: &release [{if: $CI_COMMIT_TAG}]
-        # The build sees what one in an approver's clone sees: the whole history, and no artifacts of other jobs.
-        variables: {GIT_DEPTH: '0'}
-        dependencies: []
-        # Your own steps, which leave the files in dist.
-        script: make dist
-        artifacts: {paths: [dist]}
-      sign-ask:
-        rules: *release
-      sign-collect:
-        rules: *release
-      %s\
-      release-publish:
-        stage: deploy
-        rules: *release
-        needs: [%s]
-        # Your own steps, which publish %s. Archive each release's evidence privately, because it names people.
-        script: make publish
-      """;
-
   private static final String GITLAB_SECOND_COMPONENT =
       """
         - component: $CI_SERVER_FQDN/$CI_PROJECT_PATH/countersign@$CI_COMMIT_SHA
           inputs: {<<: *signing, name: indexes, list: indexes.conf, after: signing.conf, from: signed, needs: [release-indexes]}
-      """;
-
-  private static final String GITLAB_SECOND_ROUND =
-      """
-      # Signing has changed files, so their checksums need a second approval. Once people have given it, start indexes-collect.
-      release-indexes:
-        stage: deploy
-        rules: *release
-        needs: [sign-collect]
-        # Make other indexes before the checksums.
-        script: |
-      %s\
-        artifacts: {paths: [signed, evidence/*.release]}
-      indexes-ask:
-        rules: *release
-      # Ends with 'verify --list' of both rounds.
-      indexes-collect:
-        rules: *release
-        needs: [sign-collect, indexes-ask]
       """;
 
   static final String GITHUB_FILE = ".github/workflows/signed-release.yml";
@@ -174,16 +65,58 @@ final class Workflows {
       case GITHUB ->
           Map.of(
               path,
-              GITHUB.formatted(
-                  client,
-                  ci.clientSha256(),
-                  CHECKOUT,
-                  twoRounds
-                      ? GITHUB_SECOND_ROUND.formatted(
-                          CHECKSUMS.indent(10), collectingJob(MAY_PUBLISH))
-                      : "",
-                  published,
-                  collectingJob(twoRounds ? MAY_READ : MAY_PUBLISH)),
+              """
+              # A tag builds the release and asks the ring. Once people have approved, collect gets the signatures.
+              name: Signed release
+              on:
+                push:
+                  tags: ['v*']
+              permissions: {}
+              env:
+                COUNTERSIGN_CLIENT_URL: %1$s
+                COUNTERSIGN_CLIENT_SHA256: '%2$s'
+              jobs:
+                build:
+                  if: startsWith(github.ref, 'refs/tags/')
+                  runs-on: ubuntu-latest
+                  permissions: {contents: read, id-token: write}
+                  steps:
+                    - uses: %3$s
+                      # The build sees the same history and tags as one in an approver's clone.
+                      with: {fetch-depth: 0}
+                    # Your own steps, which leave the files in dist.
+                    - run: make dist
+                    - uses: ./.github/actions/countersign
+                      with: {step: ask}
+                collect:
+                  needs: build
+              %6$s\
+                      with: {step: collect, require: compared=2}
+              %4$s      # Your own steps, which publish %5$s. Archive each release's evidence privately, because it names people.
+                    - run: make publish
+                      env: {GH_TOKEN: '${{ github.token }}'}
+              """
+                  .formatted(
+                      client,
+                      ci.clientSha256(),
+                      CHECKOUT,
+                      twoRounds
+                          ? """
+                                # Signing has changed files, so their checksums need a second approval. Make other indexes before this step.
+                                - run: |
+                          %s\
+                                - uses: ./.github/actions/countersign
+                                  with: {step: ask, list: indexes.conf, after: signing.conf, artifact: indexes}
+                            publish:
+                              needs: collect
+                          %s\
+                                  # Ends with 'verify --list' of both rounds.
+                                  with: {step: collect, list: indexes.conf, after: signing.conf, artifact: indexes, require: compared=2}
+                          """
+                              .formatted(CHECKSUMS.indent(10), collectingJob(MAY_PUBLISH))
+                          : "",
+                      published,
+                      collectingJob(twoRounds ? MAY_READ : MAY_PUBLISH)),
               ".github/actions/countersign/action.yml",
               shipped("github/action.yml"),
               ".github/actions/countersign/sign.sh",
@@ -191,21 +124,81 @@ final class Workflows {
       case GITLAB ->
           Map.of(
               path,
-              GITLAB.formatted(
-                  client,
-                  ci.clientSha256(),
-                  JobCredential.audience(genesis),
-                  twoRounds ? GITLAB_SECOND_COMPONENT : "",
-                  twoRounds ? GITLAB_SECOND_ROUND.formatted(CHECKSUMS.indent(4)) : "",
-                  twoRounds ? "sign-collect, indexes-collect" : "sign-collect",
-                  published),
+              """
+              # A tag builds the release and asks the ring. Once people have approved, start sign-collect.
+              # To add this to a pipeline that you have, see docs/reference/ci-jobs.md#gitlab.
+              include:
+                - component: $CI_SERVER_FQDN/$CI_PROJECT_PATH/countersign@$CI_COMMIT_SHA
+                  inputs: &signing
+                    client-url: %s
+                    client-sha256: '%s'
+                    audience: %s
+                    require: compared=2
+                    needs: [release-build]
+              %s\
+              release-build:
+                stage: deploy
+                rules: &release [{if: $CI_COMMIT_TAG}]
+                # The build sees what one in an approver's clone sees: the whole history, and no artifacts of other jobs.
+                variables: {GIT_DEPTH: '0'}
+                dependencies: []
+                # Your own steps, which leave the files in dist.
+                script: make dist
+                artifacts: {paths: [dist]}
+              sign-ask:
+                rules: *release
+              sign-collect:
+                rules: *release
+              %s\
+              release-publish:
+                stage: deploy
+                rules: *release
+                needs: [%s]
+                # Your own steps, which publish %s. Archive each release's evidence privately, because it names people.
+                script: make publish
+              """
+                  .formatted(
+                      client,
+                      ci.clientSha256(),
+                      JobCredential.audience(genesis),
+                      twoRounds ? GITLAB_SECOND_COMPONENT : "",
+                      twoRounds
+                          ? """
+                          # Signing has changed files, so their checksums need a second approval. Once people have given it, start indexes-collect.
+                          release-indexes:
+                            stage: deploy
+                            rules: *release
+                            needs: [sign-collect]
+                            # Make other indexes before the checksums.
+                            script: |
+                          %s\
+                            artifacts: {paths: [signed, evidence/*.release]}
+                          indexes-ask:
+                            rules: *release
+                          # Ends with 'verify --list' of both rounds.
+                          indexes-collect:
+                            rules: *release
+                            needs: [sign-collect, indexes-ask]
+                          """
+                              .formatted(CHECKSUMS.indent(4))
+                          : "",
+                      twoRounds ? "sign-collect, indexes-collect" : "sign-collect",
+                      published),
               "templates/countersign.yml",
               shipped("gitlab/templates/countersign.yml"));
     };
   }
 
   private static String collectingJob(String permissions) {
-    return GITHUB_COLLECTING_JOB.formatted(permissions.indent(4), CHECKOUT);
+    return """
+        runs-on: ubuntu-latest
+        environment: release
+    %s\
+        steps:
+          - uses: %s
+          - uses: ./.github/actions/countersign
+    """
+        .formatted(permissions.indent(4), CHECKOUT);
   }
 
   /** Returns a file of {@code deploy/ci}, which the build puts beside this class. */

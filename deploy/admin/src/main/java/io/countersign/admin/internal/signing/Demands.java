@@ -161,7 +161,7 @@ public final class Demands {
                   demand,
                   demand.name().startsWith(CLAIM)
                       ? job.get().values(demand.name().substring(CLAIM.length()))
-                      : Stream.ofNullable(report.job().get(demand.name())).toList());
+                      : Optional.ofNullable(report.job().get(demand.name())).stream().toList());
     };
   }
 

@@ -77,7 +77,7 @@ enum EmbeddableFiles {
         found.add(file);
       }
     }
-    return found;
+    return List.copyOf(found);
   }
 
   /** Returns the ways to deal with the files of {@link #missedBy}. */

@@ -5,7 +5,6 @@ import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.client.ClientException;
 import io.countersign.client.SigningOptions;
-import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.PreparedRequest;
@@ -14,7 +13,6 @@ import io.countersign.client.internal.RingAccess;
 import io.countersign.client.internal.SigningOperation;
 import io.countersign.client.internal.StoredRequest;
 import io.countersign.protocol.evidence.Json;
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -97,7 +95,7 @@ public final class JobSigning {
    */
   public Reply run(String key, Optional<Path> file, Job job)
       throws IOException, InterruptedException {
-    Ring.KeySet unused = access.keySet(key); // A deleted key fails before any work is done.
+    var _ = access.keySet(key); // A deleted key fails before any work is done.
     Path place = file.isPresent() ? file.get() : streamFile(key, job.subject());
     if (orCancel) {
       cancelOutdated(key, place, job);
@@ -123,7 +121,7 @@ public final class JobSigning {
         .listener()
         .progress(
             "the wait has ended, so the request is being cancelled: try again when approvers are ready, or with a longer --wait");
-    Answer unused = access.submitter().cancel(id);
+    var _ = access.submitter().cancel(id);
   }
 
   /** Ends the request that an earlier run left for other input, and removes its file. */

@@ -240,7 +240,9 @@ public final class ListSigning {
             end.remaining(),
             key -> new RequestProgress(line -> say("key " + key + ": " + line.strip())));
     Optional<Reply> obstacle =
-        replies.stream().filter(one -> !one.isDone()).min(Comparator.comparing(ListSigning::rank));
+        replies.stream()
+            .filter(one -> !one.isDone())
+            .min(Comparator.comparingInt(ListSigning::rank));
     if (obstacle.isEmpty()) {
       jobs.requireBeforeWriting();
     }

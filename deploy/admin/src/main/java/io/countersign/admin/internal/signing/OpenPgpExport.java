@@ -158,7 +158,7 @@ public final class OpenPgpExport {
     String key = certification.key().name();
     try {
       if (certificates.get(key).isEmpty()) {
-        Octets unused = certificates.put(key, armored, /* replace= */ false);
+        var _ = certificates.put(key, armored, /* replace= */ false);
       }
     } catch (ClientException notTaken) {
       if (isFirst) {

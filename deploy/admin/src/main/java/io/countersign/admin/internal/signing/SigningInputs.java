@@ -92,7 +92,7 @@ public record SigningInputs(SignatureTargets targets, Optional<FileFormat> forma
       return size == ED25519_BYTES || (size >= MIN_RSA_BYTES && size <= MAX_RSA_BYTES);
     }
     try {
-      FormatVerifier unused = FormatVerifier.named(format.get().name(), file);
+      var _ = FormatVerifier.named(format.get().name(), file);
       return size > 0;
     } catch (FormatException e) {
       return false;

@@ -247,7 +247,7 @@ final class SigningListReader {
     if (value instanceof ConfigObject) {
       throw mistake(line(value), "write %s = [ ... ], with square brackets".formatted(name));
     }
-    return value instanceof ConfigList list ? list : Stream.ofNullable(value).toList();
+    return value instanceof ConfigList list ? list : Optional.ofNullable(value).stream().toList();
   }
 
   private Optional<String> flag(ConfigObject rule, String name) {

@@ -55,7 +55,7 @@ enum NetworkPath {
               .getSocketFactory()
               .createSocket(socket, api.host(), api.port(), /* autoClose= */ false);
       tls.getOutputStream().write(call.getBytes(StandardCharsets.US_ASCII));
-      byte[] unused = tls.getInputStream().readNBytes(MAX_ANSWER_BYTES);
+      var _ = tls.getInputStream().readNBytes(MAX_ANSWER_BYTES);
       return false;
     } catch (IOException e) {
       return socket.isConnected()
@@ -69,7 +69,7 @@ enum NetworkPath {
     try (Socket socket = new Socket()) {
       connect(socket, api, millis);
       socket.getOutputStream().write("doctor\r\n".getBytes(StandardCharsets.US_ASCII));
-      int unused = socket.getInputStream().read();
+      var _ = socket.getInputStream().read();
       return false;
     } catch (IOException e) {
       return e instanceof SocketTimeoutException;

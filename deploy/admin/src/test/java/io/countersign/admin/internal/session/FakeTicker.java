@@ -24,7 +24,7 @@ public final class FakeTicker implements Ticker {
 
   /** Schedules an event, in seconds from now. */
   public void in(int seconds, Event event) {
-    script.computeIfAbsent(now.plusSeconds(seconds), unused -> new ArrayList<>()).add(event);
+    script.computeIfAbsent(now.plusSeconds(seconds), _ -> new ArrayList<>()).add(event);
   }
 
   /** Ends the code under test, as if its process were killed. */

@@ -217,7 +217,7 @@ public final class Inventory {
           "not-found", NOT_FOUND, "the coordinator keeps no OpenSSH certificates: upgrade it");
     }
     if (query.serials().isEmpty() || query.serials().size() > FEW) {
-      boolean unused = readPages("certificates?", CertificateType.X509, action);
+      var _ = readPages("certificates?", CertificateType.X509, action);
       return;
     }
     for (BigInteger serial : query.serials()) {

@@ -45,7 +45,6 @@ import org.bouncycastle.asn1.cms.AttributeTable;
 import org.bouncycastle.asn1.cms.CMSAlgorithmProtection;
 import org.bouncycastle.asn1.cms.CMSAttributes;
 import org.bouncycastle.asn1.cms.CMSObjectIdentifiers;
-import org.bouncycastle.asn1.cms.ContentInfo;
 import org.bouncycastle.asn1.cms.Time;
 import org.bouncycastle.asn1.ess.ESSCertIDv2;
 import org.bouncycastle.asn1.ess.SigningCertificateV2;
@@ -171,7 +170,7 @@ public final class CmsFormat implements FromDigest, WithEvidence, RebuiltInput {
   public void rehearse(Path input, FormatOptions options, Path folder) throws IOException {
     Optional<String> url = options.parameter(FormatOptions.TIMESTAMP_URL);
     if (url.isPresent()) {
-      ContentInfo unused = new TimestampClient(url.get()).stamp(new byte[0]);
+      var _ = new TimestampClient(url.get()).stamp(new byte[0]);
     }
   }
 

@@ -67,7 +67,7 @@ public final class FormatSigner {
    */
   public void requireBeforeWriting() throws IOException, InterruptedException {
     if (!confirmed) {
-      Optional<String> unused = check();
+      var _ = check();
       confirmed = true;
     }
   }

@@ -36,7 +36,7 @@ public final class BoundedBody implements HttpResponse.BodySubscriber<Octets> {
 
   @Override
   public void onSubscribe(Flow.Subscription subscription) {
-    CompletionStage<Octets> unused =
+    CompletionStage<Octets> _ =
         body.whenComplete((whole, failure) -> {
           if (failure != null) {
             subscription.cancel();

@@ -121,6 +121,6 @@ public final class StreamedBody extends InputStream
 
   @Override
   public void close() {
-    var unused = subscription.thenAccept(Flow.Subscription::cancel);
+    var _ = subscription.thenAccept(Flow.Subscription::cancel);
   }
 }

@@ -184,7 +184,7 @@ public final class WebClient {
             return cancelled;
           }
         };
-    var unused =
+    var _ =
         call.whenComplete((response, failure) -> {
           if (failure == null) {
             result.complete(response);

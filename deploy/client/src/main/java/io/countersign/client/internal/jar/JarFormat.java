@@ -189,7 +189,7 @@ public final class JarFormat implements SignatureFormat, WithEvidence {
         return Optional.of(Printable.cause(e));
       }
       try {
-        int unused = JarVerifier.verify(copy.path(), Optional.of(input), signer.publicKey());
+        var _ = JarVerifier.verify(copy.path(), Optional.of(input), signer.publicKey());
         return Optional.empty();
       } catch (FormatException e) {
         return Optional.of(Causes.of(e).replace(copy.path().toString(), "the copy"));

@@ -125,7 +125,7 @@ public final class MinisignFormat implements SignatureFormat, RebuiltInput {
 
   @Override
   public Prepared prepare(Path input, FormatOptions options) throws IOException {
-    byte[] unused = raw(options.key().publicKey());
+    var _ = raw(options.key().publicKey());
     String comment = TIME + options.time().getEpochSecond() + afterTime(input);
     Optional<String> own = options.parameter(Prepared.COMMENT);
     if (own.isPresent()

@@ -89,7 +89,7 @@ final class Armor {
       String block = header + pieces[i].substring(0, end) + header.replace("BEGIN", "END");
       all.add(packets(block.getBytes(StandardCharsets.ISO_8859_1), header).readAllBytes());
     }
-    return all;
+    return List.copyOf(all);
   }
 
   private static boolean isBinary(byte[] file) {

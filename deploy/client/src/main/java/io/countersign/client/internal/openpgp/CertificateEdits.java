@@ -211,7 +211,7 @@ public record CertificateEdits(
 
   private void requireBindable(String name, boolean isKnown, Expiry expiry) {
     requireUnrevoked(certificate.primary());
-    Optional<Instant> unused = expiry.after(now);
+    var _ = expiry.after(now);
     if (isKnown) {
       throw new FormatException(
           "key %s is part of this OpenPGP key already: use 'expire', or bind a new key"

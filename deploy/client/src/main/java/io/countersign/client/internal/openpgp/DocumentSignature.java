@@ -96,7 +96,7 @@ abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
       return Optional.empty();
     }
     MessageDigest digest = DocumentDigests.digest(hash.get().hashAlgorithm());
-    List<PGPSignature> unused =
+    var _ =
         read(document, signature, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
     return Optional.of(Octets.of(digest.digest(one.getSignatureTrailer())));
   }
@@ -126,7 +126,7 @@ abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
     MessageDigest digest = DocumentDigests.digest(trailer.algorithm().hashAlgorithm());
     CountingOutputStream data =
         new CountingOutputStream(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-    List<PGPSignature> unused = read(document, signature, data);
+    var _ = read(document, signature, data);
     data.write(trailer.bytes());
     return trailer.message(
         new ToBeSigned(

@@ -273,7 +273,7 @@ public record KeyCertificates(RingAccess access) {
   /** Rebuilds the key's certificate from a file that may hold anything else, and keeps it. */
   private Octets checked(SigningKey key, Octets file) throws IOException {
     Octets certificate = CanonicalCertificate.of(holding(key, file));
-    OpenPgpCertificate.Key unused = placeOf(key, certificate);
+    var _ = placeOf(key, certificate);
     Optional<Path> writable = access.directory().filter(Files::isWritable);
     if (writable.isPresent() && !kept(key).equals(Optional.of(certificate))) {
       write(file(writable.get(), key.publicKey()), certificate);

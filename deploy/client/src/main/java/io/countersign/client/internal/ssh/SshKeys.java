@@ -13,7 +13,6 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.stream.IntStream;
 import org.bouncycastle.crypto.ec.CustomNamedCurves;
-import org.bouncycastle.math.ec.ECPoint;
 
 /** Checks that somebody can log in with a public key. */
 public final class SshKeys {
@@ -83,7 +82,7 @@ public final class SshKeys {
 
   private static void requirePoint(byte[] point) {
     try {
-      Point unused = Point.decode(point);
+      var _ = Point.decode(point);
     } catch (IllegalArgumentException e) {
       throw damaged("it is no valid point of its curve");
     }
@@ -94,8 +93,7 @@ public final class SshKeys {
     byte[] point = string(in);
     intact(point.length > 0 && point[0] == UNCOMPRESSED, "its point has an invalid form");
     try {
-      ECPoint unused =
-          CustomNamedCurves.getByName("secp" + bits + "r1").getCurve().decodePoint(point);
+      var _ = CustomNamedCurves.getByName("secp" + bits + "r1").getCurve().decodePoint(point);
     } catch (IllegalArgumentException e) {
       throw damaged("it is no valid point of its curve");
     }

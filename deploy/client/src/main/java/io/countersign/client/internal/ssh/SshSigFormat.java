@@ -146,7 +146,7 @@ public final class SshSigFormat implements FromDigest, RebuiltInput {
   @Override
   public Prepared prepare(Path input, FormatOptions options) throws IOException {
     String namespace = namespace(options.parameters());
-    Hash unused = hash(options);
+    var _ = hash(options);
     return derive(input, options.terms(Map.of(NAMESPACE, namespace))).prepared();
   }
 

@@ -59,7 +59,7 @@ public final class StateCache {
     Optional<VerifiedChain> cached = read();
     VerifiedChain chain = (cached.isPresent() ? cached.get() : start()).continuedBy(records);
     if (cached.isEmpty() || chain.ring().sequence() > cached.get().ring().sequence()) {
-      boolean unused = write(chain);
+      var _ = write(chain);
     }
     return chain;
   }

@@ -138,9 +138,12 @@ class ProxiesIT {
         if (known) {
           admitted.add(head.get(0));
         }
-        String answer =
-            "HTTP/1.1 %d No\r\nProxy-Authenticate: Basic realm=\"p\"\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
-        line.getOutputStream().write(answer.formatted(known ? 403 : 407).getBytes(ISO_8859_1));
+
+        line.getOutputStream()
+            .write(
+                "HTTP/1.1 %d No\r\nProxy-Authenticate: Basic realm=\"p\"\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
+                    .formatted(known ? 403 : 407)
+                    .getBytes(ISO_8859_1));
       } catch (IOException closed) {
         return;
       }

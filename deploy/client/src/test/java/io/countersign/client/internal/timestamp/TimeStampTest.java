@@ -207,11 +207,13 @@ class TimeStampTest {
       throws IOException {
     try (Socket socket = new Socket(server.address().getAddress(), server.address().getPort())) {
       socket.setSoTimeout(20_000);
-      String head =
-          "%s / HTTP/1.1\r\nConnection: close\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n";
+
       socket
           .getOutputStream()
-          .write(head.formatted(method, type, length).getBytes(StandardCharsets.US_ASCII));
+          .write(
+              "%s / HTTP/1.1\r\nConnection: close\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n"
+                  .formatted(method, type, length)
+                  .getBytes(StandardCharsets.US_ASCII));
       socket.getOutputStream().write(body);
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
     }

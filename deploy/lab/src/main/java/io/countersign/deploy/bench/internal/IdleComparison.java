@@ -67,7 +67,7 @@ public final class IdleComparison implements Comparison.Part {
     for (Role role : Role.values()) {
       List<String> names = new ArrayList<>();
       for (String name : folder.nodeNames()) {
-        folder.node(name).role().filter(role::equals).ifPresent(unused -> names.add(name));
+        folder.node(name).role().filter(role::equals).ifPresent(_ -> names.add(name));
       }
       if (!names.isEmpty()) {
         roles.put(role, ProcessCosts.of(folder, names));
@@ -87,7 +87,7 @@ public final class IdleComparison implements Comparison.Part {
     double onePercent = seconds * 10;
     used.forEach((role, use) ->
         perNode
-            .computeIfAbsent(role, unused -> new Samples(UNIT))
+            .computeIfAbsent(role, _ -> new Samples(UNIT))
             .add(build, use.millis / use.nodes / onePercent));
     double all =
         (used.values().stream().mapToDouble(Use::millis).sum() + supervisorMillis) / onePercent;

@@ -89,7 +89,7 @@ public final class RateComparison implements Comparison.Part {
       RateBench rates =
           new RateBench(folder, session.access(), key, session.api(), orders, engine, progress);
       if (load.warmUp > 0) {
-        RateRound unused = rates.singleRun(load.warmUp, load.inFlight);
+        var _ = rates.singleRun(load.warmUp, load.inFlight);
       }
       measurement.run(rates);
     }
@@ -118,7 +118,7 @@ public final class RateComparison implements Comparison.Part {
   }
 
   void addBatch(Build build, RsaRound round) {
-    batches.computeIfAbsent(build, unused -> new ArrayList<>()).add(round);
+    batches.computeIfAbsent(build, _ -> new ArrayList<>()).add(round);
     batch.add(build, round.run().rate());
   }
 

@@ -18,7 +18,7 @@ final class Samples {
   }
 
   void add(Build build, double value) {
-    values.computeIfAbsent(build, unused -> new ArrayList<>()).add(value);
+    values.computeIfAbsent(build, _ -> new ArrayList<>()).add(value);
   }
 
   /** Returns the ratio of the two builds' medians. The note is appended to the row's detail. */

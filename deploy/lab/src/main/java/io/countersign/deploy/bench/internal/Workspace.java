@@ -185,7 +185,7 @@ public final class Workspace implements AutoCloseable {
     process.destroy();
     children.forEach(ProcessHandle::destroy); // A shell handles a signal only once they have ended.
     try {
-      boolean unused = process.waitFor(GRACE.toSeconds(), TimeUnit.SECONDS);
+      var _ = process.waitFor(GRACE.toSeconds(), TimeUnit.SECONDS);
     } finally {
       Stream.concat(Stream.of(process.toHandle()), children.stream())
           .flatMap(one -> Stream.concat(Stream.of(one), one.descendants()))

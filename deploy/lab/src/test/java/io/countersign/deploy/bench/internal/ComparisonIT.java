@@ -25,30 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Compares source trees whose launchers are scripts. A ring is one sleeping process. */
 @EnabledOnOs(OS.LINUX)
 class ComparisonIT {
-  private static final String LAUNCHER =
-      """
-      #!/bin/sh
-      log='%s'
-      echo "%s $1" >>"$log/calls"
-      echo "$COUNTERSIGN_HOME" >"$log/home"
-      ring=$COUNTERSIGN_HOME/rings/$COUNTERSIGN_RING
-      %s
-      case $1 in
-        up)
-          echo "$(tail -n 1 "$log/calls")${4:+ $4}" >>"$log/starts"
-          mkdir -p "$ring/nodes/amber/run" && : >"$ring/ring.jws"
-          sleep 600 &
-          echo $! >>"$log/pids"
-          echo "$! $(cut -d' ' -f22 /proc/$!/stat) $(cat /proc/sys/kernel/random/boot_id)" \\
-            >"$ring/nodes/amber/run/pid" ;;
-        sign) [ -f "$2" ] && [ ! -f "$2.sig" ] && : >"$2.sig" ;;
-        verify) [ -f "$2" ] && [ -f "$3" ] && [ -f "$5" ] ;;
-        demo)
-          [ ! -f "$2" ] || exit 0
-          [ -d "${0%%/*}/../target" ] || echo "$2 does not exist" >&2
-          exit 1 ;;
-      esac
-      """;
 
   @TempDir private Path directory = Path.of("");
 
@@ -69,7 +45,32 @@ class ComparisonIT {
     Path root = directory.resolve(name);
     Files.createDirectories(root.resolve("deploy/target"));
     Path launcher = Files.createDirectory(root.resolve("deploy/bin")).resolve("countersign");
-    Files.writeString(launcher, LAUNCHER.formatted(directory, name, firstStep));
+    Files.writeString(
+        launcher,
+        """
+        #!/bin/sh
+        log='%s'
+        echo "%s $1" >>"$log/calls"
+        echo "$COUNTERSIGN_HOME" >"$log/home"
+        ring=$COUNTERSIGN_HOME/rings/$COUNTERSIGN_RING
+        %s
+        case $1 in
+          up)
+            echo "$(tail -n 1 "$log/calls")${4:+ $4}" >>"$log/starts"
+            mkdir -p "$ring/nodes/amber/run" && : >"$ring/ring.jws"
+            sleep 600 &
+            echo $! >>"$log/pids"
+            echo "$! $(cut -d' ' -f22 /proc/$!/stat) $(cat /proc/sys/kernel/random/boot_id)" \\
+              >"$ring/nodes/amber/run/pid" ;;
+          sign) [ -f "$2" ] && [ ! -f "$2.sig" ] && : >"$2.sig" ;;
+          verify) [ -f "$2" ] && [ -f "$3" ] && [ -f "$5" ] ;;
+          demo)
+            [ ! -f "$2" ] || exit 0
+            [ -d "${0%%/*}/../target" ] || echo "$2 does not exist" >&2
+            exit 1 ;;
+        esac
+        """
+            .formatted(directory, name, firstStep));
     assertThat(launcher.toFile().setExecutable(true)).isTrue();
     return Build.inSources(name, root);
   }

@@ -50,20 +50,23 @@ public record FirewallRules(Plan plan) {
       return rules.stream().map(rule -> rule + ", once " + seat.name() + " is used");
     }
     server(seat).ifPresent(server -> admit("TCP", seat.address(), Stream.of(server), rules));
-    if (seat.kind() == Role.DEVICE) {
-      admit("UDP", seat.door(), Stream.concat(of(Role.HEARTBEAT), of(Role.SATELLITE)), rules);
-    } else if (seat.kind() == Role.COORDINATOR) {
-      rules.add(rule("TCP", seat.door(), "the machines of requesters and approvers"));
-      // The coordinators' replication, and the receipts of the sites' backups.
-      admit(
-          "TCP",
-          seat.door(),
-          Stream.concat(
-              Sites.hosts(plan).stream().flatMap(host -> host.seats().stream()),
-              of(Role.COORDINATOR)),
-          rules);
-    } else if (seat.kind() == Role.SATELLITE) {
-      rules.add(rule("UDP", seat.address(), hosts(of(Role.DEVICE), "") + " and its operators"));
+    switch (seat.kind()) {
+      case Role.DEVICE ->
+          admit("UDP", seat.door(), Stream.concat(of(Role.HEARTBEAT), of(Role.SATELLITE)), rules);
+      case Role.COORDINATOR -> {
+        rules.add(rule("TCP", seat.door(), "the machines of requesters and approvers"));
+        // The coordinators' replication, and the receipts of the sites' backups.
+        admit(
+            "TCP",
+            seat.door(),
+            Stream.concat(
+                Sites.hosts(plan).stream().flatMap(host -> host.seats().stream()),
+                of(Role.COORDINATOR)),
+            rules);
+      }
+      case Role.SATELLITE ->
+          rules.add(rule("UDP", seat.address(), hosts(of(Role.DEVICE), "") + " and its operators"));
+      default -> {}
     }
     return rules.stream();
   }

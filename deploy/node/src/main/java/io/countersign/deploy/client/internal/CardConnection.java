@@ -96,9 +96,9 @@ public final class CardConnection {
    */
   public synchronized void synchronize() throws InterruptedException {
     if (cache.size() == 0) {
-      int unused = explained(this::fetchFirst);
+      int _ = explained(this::fetchFirst);
     }
-    int unused = call(this::fetch);
+    int _ = call(this::fetch);
     Ring ring = ring();
     if (!ring.name().equals(file.ring())
         || ring.hash(file.sequence()).filter(file.hash()::equals).isEmpty()) {

@@ -30,7 +30,7 @@ public record HeldAt(String node, String address, String tlsKey, String identity
     if (!Hex.spells(tlsKey, HASH_BYTES)) {
       throw new IllegalArgumentException("the TLS key of " + node + " must be 64 hex digits");
     }
-    IdentityPublicKey unused = IdentityPublicKey.fromSpki(HexFormat.of().parseHex(identity));
+    var _ = IdentityPublicKey.fromSpki(HexFormat.of().parseHex(identity));
   }
 
   /**

@@ -110,7 +110,7 @@ final class RecordCache {
   /** Fails as {@link #texts} does if a record has changed since it was verified. */
   void requireIntact() {
     if (cached.filter(chain -> !isStored(chain)).isPresent()) {
-      List<String> unused = texts();
+      var _ = texts();
     }
   }
 

@@ -84,7 +84,7 @@ public final class ConnectionLimits {
   private synchronized void authenticated(TlsConnection connection, PublicKey peer) {
     if (removePending(connection)) {
       add(
-          established.computeIfAbsent(peer, unused -> new LinkedHashSet<>()),
+          established.computeIfAbsent(peer, _ -> new LinkedHashSet<>()),
           connection,
           MAX_PER_CERTIFICATE,
           "connections use the certificate of one node");

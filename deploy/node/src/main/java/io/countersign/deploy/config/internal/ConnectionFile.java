@@ -111,8 +111,7 @@ public record ConnectionFile(
     String text = Hocon.text(file, reject).orElseThrow();
     // The parser quotes its input, which may be a secret given in this file's place.
     Config config =
-        Hocon.parse(
-            text, file.toString(), reject, unused -> reject.accept("it has another format"));
+        Hocon.parse(text, file.toString(), reject, _ -> reject.accept("it has another format"));
     try {
       return parse(config);
     } catch (com.typesafe.config.ConfigException e) {

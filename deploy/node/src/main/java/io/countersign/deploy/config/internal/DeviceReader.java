@@ -70,7 +70,7 @@ public final class DeviceReader {
     }
     if (onToken) {
       try {
-        TokenSecret unused = new TokenSecret(token, IllegalArgumentException::new);
+        TokenSecret _ = new TokenSecret(token, IllegalArgumentException::new);
       } catch (IllegalArgumentException e) {
         problems.add("device.passphrase-token: " + e.getMessage());
       }

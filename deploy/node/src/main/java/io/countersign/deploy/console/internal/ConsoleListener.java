@@ -89,7 +89,7 @@ public final class ConsoleListener implements AutoCloseable {
           reason.contains("in use")
               ? "stop the program that 'ss -ltnp' shows there"
               : privilege(node, listen)
-                  .filter(unused -> reason.contains("denied"))
+                  .filter(_ -> reason.contains("denied"))
                   .map(text -> text + ", and restart the node")
                   .orElse("give this machine that address");
       throw new IOException(

@@ -165,7 +165,7 @@ final class NodeRelays {
       connections.clear();
     }
     return connections.computeIfAbsent(
-        use + " " + name, unused -> new Upstream(name, address, tls.get()));
+        use + " " + name, _ -> new Upstream(name, address, tls.get()));
   }
 
   private static Refusal noCoordinator() {

@@ -32,7 +32,7 @@ public final class PipedProcess {
       throws IOException, InterruptedException {
     Process child = new ProcessBuilder(command).start();
     try {
-      Thread unused = start(() -> feed(input, child));
+      Thread _ = start(() -> feed(input, child));
       List<Thread> readers =
           List.of(
               start(() -> relay(child.inputReader(StandardCharsets.UTF_8), out)),

@@ -26,7 +26,7 @@ public final class ProcessExit {
   /** Returns a future that completes when the process has exited, whether or not it is reaped. */
   public static CompletableFuture<ProcessHandle> of(ProcessHandle process) {
     CompletableFuture<ProcessHandle> exit = process.onExit();
-    Thread unused =
+    Thread _ =
         DaemonThreads.start(
             "exit-of-" + process.pid(),
             () -> {

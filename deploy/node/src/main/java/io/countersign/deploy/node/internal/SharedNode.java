@@ -94,7 +94,7 @@ public final class SharedNode {
   /** Reports that the node has started, and how to stop it. */
   public void started(Runnable stopping) {
     listening.complete(null);
-    CompletableFuture<Void> unused = stop.thenRun(stopping);
+    var _ = stop.thenRun(stopping);
   }
 
   /** Completes when the node has started, or failed to. */

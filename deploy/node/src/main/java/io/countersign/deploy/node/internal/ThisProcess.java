@@ -49,7 +49,7 @@ public final class ThisProcess {
    */
   public static int runNode(Path conf, long parent, IntSupplier node) {
     if (parent > 0) {
-      CompletableFuture<Void> unused =
+      CompletableFuture<Void> _ =
           ProcessHandle.of(parent)
               .map(ProcessHandle::onExit)
               .orElse(CompletableFuture.completedFuture(null))

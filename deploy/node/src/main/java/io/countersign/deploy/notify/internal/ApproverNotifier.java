@@ -287,7 +287,7 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
 
   private DeliveryQueue queue(String name) {
     return queues.computeIfAbsent(
-        name, unused -> new DeliveryQueue("notify-" + name, CAPACITY, pauses, LOG));
+        name, _ -> new DeliveryQueue("notify-" + name, CAPACITY, pauses, LOG));
   }
 
   private static void offer(DeliveryQueue queue, String where, DeliveryQueue.Delivery delivery) {

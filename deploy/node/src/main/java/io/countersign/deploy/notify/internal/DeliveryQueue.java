@@ -82,7 +82,7 @@ public final class DeliveryQueue implements AutoCloseable {
   /** Runs a task on this queue's thread after a delay, unless the queue is closed before. */
   void later(Duration delay, Runnable task) {
     try {
-      Future<?> unused = sender.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = sender.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException closed) {
       // Closing drops the tasks that wait, and this one with them.
     }
@@ -91,7 +91,7 @@ public final class DeliveryQueue implements AutoCloseable {
   private void send(String what, String where, Delivery delivery, int retries) {
     long held = heldUntil - System.nanoTime();
     if (held > 0 && !sender.isShutdown()) {
-      Future<?> unused =
+      Future<?> _ =
           sender.schedule(() -> send(what, where, delivery, retries), held, TimeUnit.NANOSECONDS);
       return;
     }
@@ -105,7 +105,7 @@ public final class DeliveryQueue implements AutoCloseable {
       retrying = retries < pauses.size() && !sender.isShutdown();
       if (retrying) {
         log.warn("{} did not reach {} and will be retried: {}", what, where, Causes.of(e));
-        Future<?> unused =
+        Future<?> _ =
             sender.schedule(
                 () -> send(what, where, delivery, retries + 1),
                 pauses.get(retries).toMillis(),

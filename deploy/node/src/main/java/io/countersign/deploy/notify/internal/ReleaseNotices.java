@@ -66,7 +66,7 @@ final class ReleaseNotices {
     if (!held.containsKey(key)) {
       timer.accept(key);
     }
-    List<Draft> group = held.computeIfAbsent(key, unused -> new ArrayList<>());
+    List<Draft> group = held.computeIfAbsent(key, _ -> new ArrayList<>());
     group.add(draft);
     return requests(group).size() < ReleaseGroup.claim(draft.request()).count()
         ? List.of()

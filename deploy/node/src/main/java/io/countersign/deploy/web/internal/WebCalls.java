@@ -169,7 +169,7 @@ final class WebCalls {
       ticket.startReading();
       CompletableFuture<byte[]> reading =
           request.body().read(maxBytes, length > MEDIUM_BYTES ? LARGE_BODY : SMALL_BODY);
-      var unused = evicted.thenRun(() -> reading.completeExceptionally(tooSlow()));
+      var _ = evicted.thenRun(() -> reading.completeExceptionally(tooSlow()));
       try {
         byte[] body = reading.get();
         if (!ticket.finishReading()) {

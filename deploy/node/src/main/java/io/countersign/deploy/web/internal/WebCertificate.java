@@ -124,7 +124,7 @@ public final class WebCertificate implements Supplier<SSLContext> {
   }
 
   synchronized X509Certificate leaf() {
-    SSLContext unused = get();
+    var _ = get();
     return (X509Certificate) chain.get(0);
   }
 
@@ -148,7 +148,7 @@ public final class WebCertificate implements Supplier<SSLContext> {
 
   /** Returns the earliest end in the chain that clients get now, apart from a root's. */
   public synchronized Instant notAfter() {
-    SSLContext unused = get();
+    var _ = get();
     List<X509Certificate> all = chain.stream().map(X509Certificate.class::cast).toList();
     return all.stream()
         .filter(one ->

@@ -58,7 +58,7 @@ class BusyWebServerIT {
               "/",
               2 << 20,
               call -> {
-                byte[] unused = call.body().read();
+                var _ = call.body().read();
                 return EMPTY;
               }));
 

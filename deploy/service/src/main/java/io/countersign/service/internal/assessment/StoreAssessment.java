@@ -31,7 +31,7 @@ record StoreAssessment(ServiceFacts facts) {
     if (keys.unsaved() && !canMerge(keys)) {
       found.add(unsaved(keys));
     }
-    return found;
+    return List.copyOf(found);
   }
 
   /** Returns first what a step avoids, and then what none does. */
@@ -57,7 +57,7 @@ record StoreAssessment(ServiceFacts facts) {
                   Step.byHand(
                       "have applications read or verify all such data once, which keeps its keys but does not end this warning"))));
     }
-    return found;
+    return List.copyOf(found);
   }
 
   private Finding unread() {

@@ -142,7 +142,7 @@ public final class Audit implements Closeable {
   }
 
   private void repeat(int seconds, Runnable task) {
-    var unused = timer.scheduleWithFixedDelay(task, seconds, seconds, TimeUnit.SECONDS);
+    var _ = timer.scheduleWithFixedDelay(task, seconds, seconds, TimeUnit.SECONDS);
   }
 
   /** Completes once the entry is synced, on the log's thread, so dependent steps must be short. */
@@ -152,7 +152,7 @@ public final class Audit implements Closeable {
 
   private CompletableFuture<Void> record(LogEntry entry, Runnable onSynced) {
     CompletableFuture<Void> synced = new CompletableFuture<>();
-    var unused =
+    var _ =
         committer
             .submit(List.of(entry))
             .whenComplete((written, failure) -> {
@@ -189,7 +189,7 @@ public final class Audit implements Closeable {
   private void resume() {
     Halt was = halt.get();
     if (was != null) {
-      var unused = record(was.entry()).thenRun(() -> halt.compareAndSet(was, null));
+      var _ = record(was.entry()).thenRun(() -> halt.compareAndSet(was, null));
     }
   }
 
@@ -279,7 +279,7 @@ public final class Audit implements Closeable {
   }
 
   private void recordLater(LogEntry entry) {
-    var unused = record(entry);
+    var _ = record(entry);
   }
 
   public Usage.Report usage() {

@@ -33,7 +33,7 @@ final class Denials {
         return false;
       }
       omitted
-          .computeIfAbsent(caller, unused -> new TreeMap<>())
+          .computeIfAbsent(caller, _ -> new TreeMap<>())
           .merge(op + ":" + outcome, 1L, Long::sum);
       return true;
     }

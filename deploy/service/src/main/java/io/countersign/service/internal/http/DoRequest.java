@@ -85,6 +85,7 @@ record DoRequest(Sentence sentence, Input input, List<Input> items) {
   }
 
   /** Refuses a JSON call that lacks its data, as it does after an undefined variable. */
+  @SuppressWarnings("ReferenceEquality") // Empty data that was sent is equal, and not the same.
   void requireData() {
     if (!takesData()) {
       return;

@@ -135,7 +135,7 @@ final class DoRoute implements DirectRoute {
       DoRequest asked = DoRequest.ofJson(body);
       entry.asked(asked);
       Call call = entry.call(service.policy(), session, asked.sentence());
-      var unused = call.decision();
+      var _ = call.decision();
       if (asked.protects() && body.length > MAX_PROTECTING_BYTES) {
         throw tooLarge();
       }
@@ -170,7 +170,7 @@ final class DoRoute implements DirectRoute {
           DoRequest.ofQuery(request.query().values(), request.header("Countersign-Signature"));
       entry.asked(asked);
       Call call = entry.call(service.policy(), session, asked.sentence());
-      var unused = call.decision();
+      var _ = call.decision();
       if (asked.takesData()
           && request.header("Content-Length").isEmpty()
           && request.header("Transfer-Encoding").isEmpty()) {

@@ -15,7 +15,7 @@ record EarlierKeys(Roots roots, Derivation derivation, Storage rows) {
   Optional<Derivation> accept(Label label, String uid) {
     Optional<Derivation> found = under(roots.accepted(), label, uid);
     if (found.isPresent() && !wasSeen(uid)) {
-      boolean unused = rows.put(uid, 0, new byte[0]); // Another server may have been first.
+      var _ = rows.put(uid, 0, new byte[0]); // Another server may have been first.
     }
     return found;
   }

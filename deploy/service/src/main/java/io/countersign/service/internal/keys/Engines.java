@@ -1,6 +1,5 @@
 package io.countersign.service.internal.keys;
 
-import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.GeneralSecurityException;
 import java.security.ProviderException;
 import java.time.Clock;
@@ -90,7 +89,7 @@ final class Engines {
   void preload(Demand demand) {
     for (Member member : ready(demand)) {
       try {
-        Engine.Loaded unused = loaded(member.engine, demand);
+        var _ = loaded(member.engine, demand);
       } catch (GeneralSecurityException | ProviderException e) {
         if (works(member)) {
           LOG.warn("engine {} cannot load {}", member.engine.name(), demand.version().uid(), e);
@@ -137,7 +136,7 @@ final class Engines {
       return "";
     }
     try {
-      Octets unused = member.engine.fingerprint();
+      var _ = member.engine.fingerprint();
     } catch (KeyException e) {
       return fail(member, e);
     }
@@ -154,10 +153,10 @@ final class Engines {
       return false;
     }
     try {
-      Octets unused = member.engine.probe();
+      var _ = member.engine.probe();
       return true;
     } catch (KeyException e) {
-      String unused = fail(member, e);
+      var _ = fail(member, e);
       return false;
     }
   }

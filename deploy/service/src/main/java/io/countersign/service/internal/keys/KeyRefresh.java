@@ -40,7 +40,7 @@ final class KeyRefresh {
   void start(Duration interval) {
     if (!interval.isZero()) {
       long millis = interval.toMillis();
-      var unused =
+      var _ =
           timer.scheduleWithFixedDelay(this::refreshOrLog, millis, millis, TimeUnit.MILLISECONDS);
     }
   }

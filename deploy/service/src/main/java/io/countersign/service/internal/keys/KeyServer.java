@@ -187,7 +187,7 @@ public final class KeyServer implements AutoCloseable {
             .map(version -> handle(label, history, version, caller))
             .or(() ->
                 merged.find(uid).map(version -> handle(label, History.EMPTY, version, caller)));
-    handle.ifPresent(unused -> requireNotRetired(label, uid));
+    handle.ifPresent(_ -> requireNotRetired(label, uid));
     return handle;
   }
 
@@ -201,7 +201,7 @@ public final class KeyServer implements AutoCloseable {
     requireOpen();
     boolean whole =
         new StoreMerge(roots, domain, other, clock).into(this, rollover, merged, linked);
-    var unused = merged.read();
+    var _ = merged.read();
     return whole;
   }
 
@@ -241,7 +241,7 @@ public final class KeyServer implements AutoCloseable {
             .or(() ->
                 earlierKeys
                     .retired(label, uid)
-                    .filter(unused -> retiredRoot.test(earlierKeys.wasSeen(uid))));
+                    .filter(_ -> retiredRoot.test(earlierKeys.wasSeen(uid))));
     if (earlier.isEmpty() && !derivation.derives(label, uid)) {
       return Optional.empty();
     }

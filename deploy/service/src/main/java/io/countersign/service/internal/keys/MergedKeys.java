@@ -36,7 +36,7 @@ final class MergedKeys {
 
   void add(History.Version version) {
     // Another server may have been first.
-    boolean unused = rows.put(version.uid(), 0, Json.write(History.EMPTY.adding(version)));
+    var _ = rows.put(version.uid(), 0, Json.write(History.EMPTY.adding(version)));
   }
 
   static String labelOf(History.Version version) {

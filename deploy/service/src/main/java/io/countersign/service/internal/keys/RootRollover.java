@@ -52,7 +52,7 @@ record RootRollover(
   }
 
   private void rotate(Label label) {
-    History unused = rollover.activate(label, rollover.stage(label, BY), BY);
+    var _ = rollover.activate(label, rollover.stage(label, BY), BY);
   }
 
   /**

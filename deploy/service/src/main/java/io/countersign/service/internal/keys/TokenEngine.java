@@ -33,39 +33,6 @@ final class TokenEngine extends Engine {
   static final Pattern PLAIN_PATH = Pattern.compile("/[^\"\\\\$\\p{Cc}]+");
 
   /** Only the result of ECDH, which is a generated generic secret, may be read. */
-  private static final String CONFIGURATION =
-      """
-      --name = countersign-engine
-      library = "%s"
-      slot = %d
-      attributes(*, CKO_SECRET_KEY, CKK_AES) = {
-        CKA_PRIVATE = true
-        CKA_SENSITIVE = true
-        CKA_EXTRACTABLE = false
-        CKA_ENCRYPT = true
-        CKA_DECRYPT = true
-      }
-      attributes(import, CKO_SECRET_KEY, CKK_GENERIC_SECRET) = {
-        CKA_PRIVATE = true
-        CKA_SENSITIVE = true
-        CKA_EXTRACTABLE = false
-        CKA_SIGN = true
-      }
-      attributes(generate, CKO_SECRET_KEY, CKK_GENERIC_SECRET) = {
-        CKA_SENSITIVE = false
-        CKA_EXTRACTABLE = true
-      }
-      attributes(*, CKO_PRIVATE_KEY, CKK_EC) = {
-        CKA_DERIVE = true
-      }
-      attributes(*, CKO_PRIVATE_KEY, *) = {
-        CKA_PRIVATE = true
-        CKA_SENSITIVE = true
-        CKA_EXTRACTABLE = false
-        CKA_SIGN = true
-      }
-      """;
-
   private record Login(AuthProvider provider, Key kek) {}
 
   private final Path library;
@@ -93,7 +60,41 @@ final class TokenEngine extends Engine {
     if (sun == null) {
       throw unusable("this Java runtime lacks SunPKCS11: install a complete one");
     }
-    AuthProvider provider = (AuthProvider) sun.configure(CONFIGURATION.formatted(library, slot()));
+    AuthProvider provider =
+        (AuthProvider)
+            sun.configure(
+                """
+                --name = countersign-engine
+                library = "%s"
+                slot = %d
+                attributes(*, CKO_SECRET_KEY, CKK_AES) = {
+                  CKA_PRIVATE = true
+                  CKA_SENSITIVE = true
+                  CKA_EXTRACTABLE = false
+                  CKA_ENCRYPT = true
+                  CKA_DECRYPT = true
+                }
+                attributes(import, CKO_SECRET_KEY, CKK_GENERIC_SECRET) = {
+                  CKA_PRIVATE = true
+                  CKA_SENSITIVE = true
+                  CKA_EXTRACTABLE = false
+                  CKA_SIGN = true
+                }
+                attributes(generate, CKO_SECRET_KEY, CKK_GENERIC_SECRET) = {
+                  CKA_SENSITIVE = false
+                  CKA_EXTRACTABLE = true
+                }
+                attributes(*, CKO_PRIVATE_KEY, CKK_EC) = {
+                  CKA_DERIVE = true
+                }
+                attributes(*, CKO_PRIVATE_KEY, *) = {
+                  CKA_PRIVATE = true
+                  CKA_SENSITIVE = true
+                  CKA_EXTRACTABLE = false
+                  CKA_SIGN = true
+                }
+                """
+                    .formatted(library, slot()));
     KeyStore store = KeyStore.getInstance("PKCS11", provider);
     char[] pin = pin();
     try {

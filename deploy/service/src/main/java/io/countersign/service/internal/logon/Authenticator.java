@@ -92,7 +92,7 @@ public final class Authenticator {
     requireBudget(peer, counted);
     Optional<Set<String>> groups =
         module
-            .filter(unused -> isPassword(password))
+            .filter(_ -> isPassword(password))
             .flatMap(found -> check(prefix, found, fold(parts[1]), password));
     if (groups.isEmpty()) {
       throttle.failed(peer.address(), counted, clock.instant());
@@ -203,7 +203,7 @@ public final class Authenticator {
 
   private Optional<Set<String>> check(
       String prefix, PasswordModule module, String user, char[] password) {
-    Semaphore free = places.computeIfAbsent(prefix, unused -> new Semaphore(PER_MODULE));
+    Semaphore free = places.computeIfAbsent(prefix, _ -> new Semaphore(PER_MODULE));
     if (!free.tryAcquire()) {
       throw Failures.unavailable("too many logons are in progress");
     }

@@ -27,7 +27,7 @@ final class Logoffs {
 
   void add(String session, Instant until) {
     // A row that exists already is a concurrent logoff of the same session.
-    boolean unused =
+    var _ =
         rows.put(
             PREFIX + session,
             0,
@@ -47,7 +47,7 @@ final class Logoffs {
     for (Storage.Row row : rows.list(PREFIX)) {
       long until = ByteBuffer.wrap(row.value().toByteArray()).getLong();
       if (until < now.getEpochSecond()) {
-        boolean unused = rows.delete(row.name(), row.version());
+        var _ = rows.delete(row.name(), row.version());
       } else {
         ended.put(row.name().substring(PREFIX.length()), until);
       }

@@ -70,8 +70,7 @@ public final class Logon implements AutoCloseable {
     logoffs.refresh(clock.instant());
     this.timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("logoffs"));
     long seconds = rows.shared() ? 1 : 5;
-    Future<?> unused =
-        timer.scheduleWithFixedDelay(this::refresh, seconds, seconds, TimeUnit.SECONDS);
+    Future<?> _ = timer.scheduleWithFixedDelay(this::refresh, seconds, seconds, TimeUnit.SECONDS);
   }
 
   /** Starts a session. Blocks. */

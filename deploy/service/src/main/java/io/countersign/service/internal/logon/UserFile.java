@@ -8,7 +8,6 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.policy.DualControl;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -146,7 +145,7 @@ public final class UserFile {
             file.resolveSibling(file.getFileName() + ".lock"),
             Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
             FileAccess.privateFile(file))) {
-      FileLock unused = lock.lock(); // Closing the channel releases it.
+      var _ = lock.lock(); // Closing the channel releases it.
       SortedMap<String, User> users = read(file);
       boolean result = edit.test(users);
       StringBuilder text = new StringBuilder();

@@ -155,7 +155,7 @@ public final class EarlierStores {
   }
 
   private void mark(String row) {
-    boolean unused = storage.put(row, 0, new byte[0]); // It may be there already.
+    var _ = storage.put(row, 0, new byte[0]); // It may be there already.
   }
 
   private List<String> marks(String prefix) {

@@ -327,7 +327,7 @@ final class RootKeys {
 
   private static Map<String, String> capsules(Storage.Row row) {
     byte[] json = row.value().toByteArray();
-    int unused = Json.version(CHECK, json, 1);
+    var _ = Json.version(CHECK, json, 1);
     return Json.read(CHECK, json, Stored.class).capsules();
   }
 

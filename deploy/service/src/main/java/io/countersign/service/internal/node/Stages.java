@@ -157,7 +157,7 @@ final class Stages<K> {
   /** Moves an unsealed service to RUNNING, QUIESCING or STOPPED. */
   void move(State next, String by) {
     synchronized (acting) {
-      K unused = keys();
+      var _ = keys();
       log.accept(LogEntry.of("service-" + next.label(), Map.of("by", by)));
       synchronized (this) {
         if (state.isUnsealed() && !(next == State.QUIESCING && state == State.STOPPED)) {

@@ -114,7 +114,7 @@ public final class StoreSurvey {
   synchronized void update(Optional<KeyServer> keys) {
     StoreFacts last = facts;
     try {
-      var unused = storage.get(RootKeys.ROW);
+      var _ = storage.get(RootKeys.ROW);
       facts =
           keys.isPresent()
               ? new StoreFacts(last.shared(), true, false, Optional.of(read(keys.get())))

@@ -44,7 +44,7 @@ public final class Consistency {
                 ? List.of("ring key " + side.key())
                 : side.labels().stream().map(label -> "label " + label.name()).toList();
         for (String key : keys) {
-          checkSharing(key, firstUses.computeIfAbsent(key, unused -> use), use, findings);
+          checkSharing(key, firstUses.computeIfAbsent(key, _ -> use), use, findings);
         }
       }
     }

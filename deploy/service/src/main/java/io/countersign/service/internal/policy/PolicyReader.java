@@ -62,7 +62,7 @@ public final class PolicyReader {
     DualControl control = DualControl.read(file.block("dual-control"), defined);
     Map<String, Product> products = ProductReader.read(file, defined);
     // Signed policies have this setting. It has no effect, since every call needs its data.
-    var unused = file.flag("require-data", true);
+    var _ = file.flag("require-data", true);
     file.close();
     findings.throwIfAny(origin);
     Consistency.check(rules, findings);

@@ -111,7 +111,7 @@ final class PostgresStorage implements Storage {
    * which the keys of sealed rows depend.
    */
   void fillIfEmpty(List<Row> rows) {
-    int unused =
+    int _ =
         run(
             "INSERT INTO countersign_service_v1 (name, version, value, domain)"
                 + " SELECT given.*, ? FROM unnest(?::text[], ?::bigint[], ?::bytea[]) AS given"

@@ -368,7 +368,7 @@ class AuditIT {
   void aCallersDenialsAreBoundedWithoutHidingOtherCalls() throws Exception {
     Audit audit = start();
     for (int i = 0; i < 5000; i++) {
-      var unused = audit.call("local:a", "encrypt", "denied", 0, Map.of());
+      var _ = audit.call("local:a", "encrypt", "denied", 0, Map.of());
     }
     audit.call("local:a", "decrypt", "decryption-failed", 0, Map.of()).join();
     audit.call("local:a", "decrypt", Audit.OK, 0, Map.of()).join();

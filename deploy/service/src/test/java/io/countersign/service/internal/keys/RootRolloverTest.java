@@ -114,7 +114,7 @@ class RootRolloverTest {
   @Test
   void endsAllTokensAndPassesOverADamagedLabel() {
     try (Storage storage = new MemoryStorage()) {
-      String unused = fill(storage);
+      var _ = fill(storage);
       storage.put("key/broken", 0, new byte[64]);
       byte[] before = firstTokenKey(storage, TestKeys.root());
       try (KeyServer keys = rotated(storage, event -> {})) {

@@ -40,7 +40,7 @@ final class Fixtures {
 
   static Authenticator authenticator(Path folder, String text) {
     return new Authenticator(
-        config(folder, text), unused -> Optional.empty(), Clock.fixed(NOW, ZoneOffset.UTC));
+        config(folder, text), _ -> Optional.empty(), Clock.fixed(NOW, ZoneOffset.UTC));
   }
 
   static void write(Path file, String text) throws IOException {

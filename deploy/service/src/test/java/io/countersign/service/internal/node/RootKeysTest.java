@@ -174,7 +174,7 @@ class RootKeysTest {
 
   @Test
   void aSuccessorInheritsNothingThatAStrangerSigned() throws Exception {
-    IdentitySigner unused = made.enrol("one");
+    var _ = made.enrol("one");
     of("one", ServiceRing.MADE.identity(TestRing.REQUESTER)).share(new byte[32]);
     made.take(RingChange.of(made.ring).revoke("one"));
 

@@ -362,9 +362,13 @@ class ServiceApiIT {
     String target = "/v1/do?op=encrypt" + BACKUP;
     try (Socket socket =
         UnjudgedTls.client().getSocketFactory().createSocket("127.0.0.1", api.port())) {
-      String head =
-          "POST %s HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nAuthorization: Bearer %s\r\nConnection: close\r\n\r\n";
-      socket.getOutputStream().write(head.formatted(target, api.port(), token).getBytes(UTF_8));
+
+      socket
+          .getOutputStream()
+          .write(
+              "POST %s HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nAuthorization: Bearer %s\r\nConnection: close\r\n\r\n"
+                  .formatted(target, api.port(), token)
+                  .getBytes(UTF_8));
       assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
           .startsWith("HTTP/1.1 400")
           .contains("the body is missing");

@@ -146,7 +146,7 @@ class DeviceLogsIT {
   void aCoordinatorCannotReplaySkipTruncateNarrowOrForge() throws Exception {
     Map<String, LogExcerpt.Signed> earlier = new HashMap<>();
     DeviceLogs.Source replaying =
-        q -> earlier.computeIfAbsent(q.device() + q.after(), unused -> logs.answer(q));
+        q -> earlier.computeIfAbsent(q.device() + q.after(), _ -> logs.answer(q));
     assertThat(read(replaying).complete()).isTrue();
     sign("hidden", "", 1, 2);
 

@@ -82,7 +82,7 @@ public record Protection(Path directory, List<TokenKey> keys) {
           new TokenLogin(other, key).pinFile(),
           Files.readAllBytes(new TokenLogin(directory, key).pinFile()));
     }
-    Protection unused = list(other, keys);
+    var _ = list(other, keys);
   }
 
   static Protection list(Path directory, List<TokenKey> first) throws IOException {

@@ -105,7 +105,7 @@ final class TokenChild {
     // The parent may be killed while the library hangs.
     CompletableFuture.delayedExecutor(2L * child.task.seconds, TimeUnit.SECONDS)
         .execute(() -> Runtime.getRuntime().halt(1));
-    List<String> unused = SecretProcess.protect();
+    var _ = SecretProcess.protect();
     child.answer(new FileOutputStream(FileDescriptor.out));
     Runtime.getRuntime().halt(0);
   }

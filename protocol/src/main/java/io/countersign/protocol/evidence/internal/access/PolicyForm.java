@@ -11,7 +11,6 @@ import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.request.Grant;
 import io.countersign.protocol.evidence.internal.request.Rebuilders;
-import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -161,7 +160,7 @@ public final class PolicyForm {
     require(
         maker.certificate().length() <= Enrolment.MAX_CHARS, whose + " has too long a certificate");
     try {
-      X509Certificate unused = RecordKeys.certificate(maker.name(), maker.certificate());
+      var _ = RecordKeys.certificate(maker.name(), maker.certificate());
     } catch (EvidenceException e) {
       throw new EvidenceException(
           "ring-record", "the certificate of " + whose + " is not X.509 in DER");

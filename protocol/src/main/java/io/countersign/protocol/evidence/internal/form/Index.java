@@ -99,7 +99,7 @@ public final class Index<T> {
         known = new HashMap<>();
         for (T entry : entries) {
           for (String name : index.names.apply(entry)) {
-            List<T> named = known.computeIfAbsent(name, unused -> new ArrayList<>(1));
+            List<T> named = known.computeIfAbsent(name, _ -> new ArrayList<>(1));
             if (named.isEmpty() || named.get(named.size() - 1) != entry) {
               named.add(entry);
             }

@@ -86,7 +86,7 @@ public final class Remarks {
     if (seen.isEmpty()) {
       require(check, "comment", comment, version, latest - 1);
     } else {
-      Seen unused = Seen.of(seen);
+      var _ = Seen.of(seen);
       requireText(check, "comment", comment);
     }
   }

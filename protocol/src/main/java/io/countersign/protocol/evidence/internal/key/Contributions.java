@@ -53,7 +53,7 @@ public final class Contributions {
   public static boolean hasValidPoints(Octets vote) {
     try {
       if (vote.length() > SIGNATURE_BYTES) {
-        NonceCommitment unused = NonceCommitment.decode(commitment(vote).toByteArray());
+        var _ = NonceCommitment.decode(commitment(vote).toByteArray());
       }
       return true;
     } catch (IllegalArgumentException e) {

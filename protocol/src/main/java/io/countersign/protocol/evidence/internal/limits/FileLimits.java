@@ -145,6 +145,6 @@ public record FileLimits(FormatGroup group, Compare compare, List<String> rules)
     if (!was.rules.isEmpty() && (is.rules.isEmpty() || !was.rules.containsAll(is.rules))) {
       reasons.add("more is permitted than " + String.join(", ", was.rules));
     }
-    return reasons;
+    return List.copyOf(reasons);
   }
 }

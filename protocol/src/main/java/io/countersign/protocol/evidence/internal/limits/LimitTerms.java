@@ -138,7 +138,7 @@ public final class LimitTerms {
         reasons.add("the limit " + bound.label() + " is relaxed");
       }
     }
-    return reasons;
+    return List.copyOf(reasons);
   }
 
   private static boolean permitsMore(List<String> before, List<String> after) {

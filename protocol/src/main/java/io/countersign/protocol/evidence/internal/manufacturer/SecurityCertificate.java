@@ -64,7 +64,7 @@ public record SecurityCertificate(String model, String standard, String der) {
     }
     var signer =
         new ManufacturerChain.Maker(maker.name(), maker.certificate(), List.of(model.name()));
-    ManufacturerChain.Unit unused =
+    var _ =
         new ManufacturerChain(CHECK, List.of(signer), at).verify(what, key, List.of(stated.der));
   }
 

@@ -354,6 +354,6 @@ public record Quorum(
       }
       chain.add(0, previous);
     }
-    return chain;
+    return List.copyOf(chain);
   }
 }

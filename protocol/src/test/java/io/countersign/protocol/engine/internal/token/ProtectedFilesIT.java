@@ -7,6 +7,7 @@ import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.engine.internal.Cryptoki;
 import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,7 +133,8 @@ class ProtectedFilesIT {
     TokenLogin login = new TokenLogin(node, new TokenKey(none, "", TokenKey.SHA1, "00"));
     String pin = "grün 7";
     for (String end : List.of("", "\n", "\r\n", "\r", "\r\n\r\n")) {
-      for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
+      for (Charset charset :
+          List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
         DurableFiles.replace(login.pinFile(), ("\ufeff" + pin + end).getBytes(charset));
         assertThat(login.pin())
             .isEqualTo(pin.getBytes(StandardCharsets.UTF_8))

@@ -65,7 +65,7 @@ public record CardRemoval(RingHome here, String name, Collection<String> losing)
         .forEach(risk -> lines.add(Loss.of(risk).text()));
     LossCheck.unproven(risks).ifPresent(warning -> lines.add(warning.text()));
     lines.add(act);
-    return lines;
+    return List.copyOf(lines);
   }
 
   private boolean isLastCopy(Ring ring, List<String> nodes) {

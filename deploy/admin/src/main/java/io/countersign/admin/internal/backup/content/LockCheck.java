@@ -125,7 +125,7 @@ public final class LockCheck {
   private static void requireBox(SealedBox box) {
     requireNotBlank(box.sealed());
     // Encrypting to the one-time key fails unless it is a point of the curve.
-    SealedBox unused = SealedBox.seal(box.ephemeral(), Octets.EMPTY, new byte[1]);
+    var _ = SealedBox.seal(box.ephemeral(), Octets.EMPTY, new byte[1]);
   }
 
   /** Throws if a ciphertext is too short or has a run of zeros, as a damaged disk leaves it. */

@@ -75,7 +75,7 @@ public final class NodeContentCheck implements Archive.Visitor {
             .normalize();
     try {
       NodeConfig node = settings(directory);
-      List<String> unused = new RestoredSettings(directory).require(node, party.name());
+      var _ = new RestoredSettings(directory).require(node, party.name());
       requireSettingsMatch(ring, party, node, directory);
       try (IdentitySigner key = IdentitySigner.fromPem(content(directory, node.identity()))) {
         check(key.publicKey().serial().equals(party.serial()), "its identity key");
@@ -105,7 +105,7 @@ public final class NodeContentCheck implements Archive.Visitor {
     for (String name : names) {
       byte[] content = isPublic(name) ? content(name) : PLACEHOLDER;
       if (name.equals(FormerProtection.ENTRY)) {
-        FormerProtection unused = FormerProtection.read(new ByteArrayInputStream(content));
+        var _ = FormerProtection.read(new ByteArrayInputStream(content));
       }
       unpacker.entry(name, new ByteArrayInputStream(content));
     }

@@ -328,7 +328,7 @@ public final class PartyContent {
       }
     }
     for (String name :
-        files.keySet().stream().sorted(Comparator.comparing(PartyContent::turn)).toList()) {
+        files.keySet().stream().sorted(Comparator.comparingInt(PartyContent::turn)).toList()) {
       if (name.endsWith("/")) {
         visitor.entry(name, InputStream.nullInputStream());
       } else if (!name.equals(confName)) {

@@ -340,7 +340,7 @@ public final class BackupStore {
   }
 
   private void execute(String command) throws IOException, InterruptedException {
-    List<String> unused = lines(command);
+    var _ = lines(command);
   }
 
   private List<String> lines(String command) throws IOException, InterruptedException {

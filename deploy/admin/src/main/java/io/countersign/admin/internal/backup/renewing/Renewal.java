@@ -125,7 +125,7 @@ public final class Renewal {
 
   /** Stores the choice of a new host, whose renewal begins once a record lists its backups. */
   public static void prepare(RingFolder folder, String via) throws IOException {
-    Settings unused = store(folder, checked(via), Optional.empty());
+    var _ = store(folder, checked(via), Optional.empty());
   }
 
   /** Returns true if this machine has a store. */
@@ -141,7 +141,7 @@ public final class Renewal {
                 () -> folder.path().resolve("../../" + folder.path().getFileName() + ".backups"))
             .toAbsolutePath()
             .normalize();
-    Sealer unused = new Sealer(folder, directory, Listener.SILENT);
+    var _ = new Sealer(folder, directory, Listener.SILENT);
     Settings settings = new Settings(VERSION, command, directory.toString());
     PrivateFiles.replace(file(folder), new String(Json.write(settings), StandardCharsets.UTF_8));
     return settings;

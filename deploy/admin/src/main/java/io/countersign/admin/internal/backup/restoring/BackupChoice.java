@@ -97,7 +97,7 @@ final class BackupChoice {
 
   private List<Path> choose() throws IOException, InterruptedException {
     if (restore.trust().welcome().isPresent()) {
-      KnownRing unused = KnownRing.ofWelcome(restore.trust().welcome().get());
+      var _ = KnownRing.ofWelcome(restore.trust().welcome().get());
     }
     Map<String, List<BackupStore.Stored>> offered = byNode(list());
     if (offered.values().stream().anyMatch(files -> !files.isEmpty())) {

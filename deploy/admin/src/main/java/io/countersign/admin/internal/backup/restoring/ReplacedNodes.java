@@ -153,7 +153,7 @@ record ReplacedNodes(RingFolder folder, Ring ring, boolean replace, boolean mayS
         && new LocalRing(folder).supervisor().isPresent()) {
       NodeProcess node = new NodeProcess(folder.node(name));
       node.hold(); // Keeps the supervisor from restarting it, until the directory is moved aside.
-      boolean unused = node.kill();
+      var _ = node.kill();
     }
   }
 }

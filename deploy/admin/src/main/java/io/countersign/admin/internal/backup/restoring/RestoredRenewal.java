@@ -86,7 +86,7 @@ public record RestoredRenewal(RingFolder folder, List<String> nodes, Optional<St
     }
     String ring = String.valueOf(folder.path().getFileName());
     try {
-      Renewal.Settings unused =
+      Renewal.Settings _ =
           Renewal.configure(folder, via, settings(folder).map(former -> Path.of(former.output())));
       StandbyReport.renewal(folder).expect();
       listener.progress(

@@ -71,7 +71,7 @@ record SiteRetirement(Ring ring, List<String> leaving, List<String> down) {
       }
     }
     going.forEach(change::revoke);
-    return warnings;
+    return List.copyOf(warnings);
   }
 
   private Optional<String> retireCoordinators(RingChange change) {

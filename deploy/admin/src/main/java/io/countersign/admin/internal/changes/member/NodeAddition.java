@@ -132,8 +132,7 @@ public record NodeAddition(
   private static void requireReplication(RingUpdater updater, String only)
       throws InterruptedException {
     try {
-      byte[] unused =
-          updater.session().api().connections().get(CoordinatorReport.PATH, Duration.ZERO);
+      var _ = updater.session().api().connections().get(CoordinatorReport.PATH, Duration.ZERO);
     } catch (ClientException e) {
       if (e.status() != NOT_FOUND) {
         throw e;

@@ -70,7 +70,7 @@ public record OidcRequester(
 
   /** Adds the requester to a change that has other parts too. */
   public void addTo(RingChange change, Ring ring) throws IOException, InterruptedException {
-    RingChange unused = change(change, ring, identity(ring));
+    var _ = change(change, ring, identity(ring));
   }
 
   OidcIdentity identity(Ring ring) throws IOException, InterruptedException {

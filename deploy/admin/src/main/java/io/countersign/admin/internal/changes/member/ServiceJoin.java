@@ -59,7 +59,7 @@ final class ServiceJoin {
     }
     Ring ring = updater.ring();
     String key = settings.domain(ring).unwrapKey();
-    List<String> unused = settings.keys(ring); // A wrong --key is refused before any dealing.
+    var _ = settings.keys(ring); // A wrong --key is refused before any dealing.
     if (ring.services().domain(settings.domain(ring).name()).isEmpty()) {
       requireUpgradedNodes();
     }

@@ -7,6 +7,7 @@ import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.internal.Site;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.record.RingSites;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +47,7 @@ public final class SiteMove {
             new Endpoint(site.hosts().get(Math.max(0, former.indexOf(was.host()))), was.port()));
       }
     }
-    return addresses;
+    return Collections.unmodifiableMap(addresses);
   }
 
   /**

@@ -62,7 +62,7 @@ public final class LocalAddresses {
         }
       }
     }
-    return addresses;
+    return List.copyOf(addresses);
   }
 
   /** Returns the further addresses at which a node listens, which only its node.conf has. */

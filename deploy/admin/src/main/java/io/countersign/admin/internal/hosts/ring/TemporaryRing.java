@@ -48,7 +48,7 @@ public final class TemporaryRing {
     if (Thread.currentThread() != maker && made.getCount() > 0) {
       maker.interrupt();
       try {
-        boolean unused = made.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        var _ = made.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }

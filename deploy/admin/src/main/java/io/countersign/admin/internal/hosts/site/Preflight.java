@@ -80,7 +80,7 @@ final class Preflight implements Closeable {
     peers.outgoing().forEach(link -> probes.add(() -> probe(link)));
     for (Future<Link> probe : ports.threads().invokeAll(probes)) {
       try {
-        Link unused = probe.get();
+        var _ = probe.get();
       } catch (ExecutionException e) {
         throw new IllegalStateException("a probe failed", e);
       }
@@ -150,7 +150,7 @@ final class Preflight implements Closeable {
   /** Tells the others that this host has gone on, and probes for as long as one of them has not. */
   void enterCeremony() {
     peers.enterCeremony();
-    Future<Peers> unused =
+    Future<Peers> _ =
         ports
             .threads()
             .submit(() -> {

@@ -203,7 +203,7 @@ final class ProbePorts implements Closeable {
       socket.close();
     }
     try {
-      boolean unused = threads.awaitTermination(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = threads.awaitTermination(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -141,7 +141,7 @@ public final class Units {
       if (!succeeds(List.of("systemctl", "disable", "--quiet", "--now", unit(node)), listener)) {
         listener.progress("warning: disable " + unit(node) + " yourself");
       }
-      boolean unused = succeeds(List.of("systemctl", "reset-failed", unit(node)), Listener.SILENT);
+      var _ = succeeds(List.of("systemctl", "reset-failed", unit(node)), Listener.SILENT);
     }
   }
 

@@ -62,7 +62,7 @@ public final class ClockSurvey {
     var connection =
         new CoordinatorConnection(coordinator.name(), api.toString(), UnjudgedTls.client());
     try {
-      byte[] unused = connection.send("/v1/challenge", TIMEOUT, HttpRequest.Builder::GET);
+      byte[] _ = connection.send("/v1/challenge", TIMEOUT, HttpRequest.Builder::GET);
     } catch (ClientException e) {
       if (e.status() == 0) {
         return Optional.empty();

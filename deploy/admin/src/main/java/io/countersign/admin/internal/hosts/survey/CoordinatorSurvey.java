@@ -55,7 +55,8 @@ public record CoordinatorSurvey(List<Sign> signs, CoordinatorReport report) {
     }
     CoordinatorReport best =
         serving
-            .or(() -> reports.stream().max(Comparator.comparing(CoordinatorSurvey::reachedMembers)))
+            .or(() ->
+                reports.stream().max(Comparator.comparingInt(CoordinatorSurvey::reachedMembers)))
             .orElse(CoordinatorReport.NONE);
     Map<String, List<String>> settings = new TreeMap<>();
     reports.forEach(answer -> settings.putAll(answer.settings()));
@@ -74,7 +75,7 @@ public record CoordinatorSurvey(List<Sign> signs, CoordinatorReport report) {
   private static Sign signOf(CoordinatorConnection connection) throws InterruptedException {
     String name = connection.coordinator();
     try {
-      byte[] unused = get(connection, "/v1/health");
+      var _ = get(connection, "/v1/health");
     } catch (ClientException e) {
       if (e.code().equals("unreachable")) {
         return new Sign(name, Sign.DOWN, -1, CoordinatorState.UNREACHABLE.text());

@@ -135,7 +135,7 @@ public final class MachineUpdate {
     return folder.nodeNames().stream()
         .filter(name -> !ring.revokes(name))
         .flatMap(name -> ring.party(name).stream())
-        .sorted(Comparator.comparing(party -> ORDER.indexOf(party.role())))
+        .sorted(Comparator.comparingInt(party -> ORDER.indexOf(party.role())))
         .map(local)
         .toList();
   }
@@ -220,7 +220,7 @@ public final class MachineUpdate {
     if (restarts.stream().filter(node -> node.party().role() == Role.COORDINATOR).count() > 1) {
       Map<String, CoordinatorState> states = live.coordinators();
       restarts.sort(
-          Comparator.comparing((SupervisedNode node) -> ORDER.indexOf(node.party().role()))
+          Comparator.comparingInt((SupervisedNode node) -> ORDER.indexOf(node.party().role()))
               .thenComparing(node -> states.get(node.name()) == CoordinatorState.SERVING));
     }
   }
@@ -228,8 +228,15 @@ public final class MachineUpdate {
   private void unpack(BuildStore store, Software.Build build)
       throws IOException, InterruptedException {
     if (!store.has(build.hash())) {
-      String missing = "version %s is not on this machine: give its tarball with --from";
-      store.add(build, source.get().orElseThrow(() -> mistake(missing.formatted(build.version()))));
+
+      store.add(
+          build,
+          source
+              .get()
+              .orElseThrow(() ->
+                  mistake(
+                      "version %s is not on this machine: give its tarball with --from"
+                          .formatted(build.version()))));
       listener.progress(
           "unpacked version " + build.version() + " in " + store.directory(build.hash()));
     }

@@ -245,7 +245,7 @@ public record DeviceLogs(
     String key = scope.keys().size() == 1 ? scope.keys().get(0) : "";
     HistoryQuery query =
         new HistoryQuery(Map.of("key", key, "requester", scope.requester(), filter, value));
-    String unused =
+    String _ =
         new RequestSearch(query, Long.MAX_VALUE, "", listener)
             .run(
                 history,

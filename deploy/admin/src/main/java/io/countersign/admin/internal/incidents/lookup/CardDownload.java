@@ -38,7 +38,7 @@ public record CardDownload(String id, SignedRequests.Proof proof) {
     EvidenceFile file = proof.file();
     if (document.isPresent()) {
       Subject subject = EvidenceFiles.subject(EvidenceFiles.document(document.get()));
-      var unused =
+      var _ =
           EvidenceFiles.checked(
               () -> EvidenceCheck.combine(file, proof.report().findings().genesis(), subject));
     }

@@ -62,7 +62,7 @@ public record SignedRequests(
       throws InterruptedException {
     HistoryQuery query = new HistoryQuery(Map.of("key", key, "state", state, "text", text));
     List<HistoryEntry> found = new ArrayList<>();
-    String unused =
+    String _ =
         new RequestSearch(query, Long.MAX_VALUE, "", listener)
             .run(
                 history,

@@ -131,7 +131,7 @@ public record SuspectFile(
 
   private boolean holds(FoundSignature one, PublicKey key) throws IOException {
     if (format.isPresent()) {
-      String unused = format.get().verify(document, path, key, one.parameters());
+      var _ = format.get().verify(document, path, key, one.parameters());
       // The verifier is content with any one signature of the key.
       return one.message().isEmpty()
           || !(format.get() instanceof WithEvidence enclosing)

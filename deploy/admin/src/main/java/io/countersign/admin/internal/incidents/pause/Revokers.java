@@ -46,7 +46,7 @@ final class Revokers {
         lines.add(
             "  for key %s: countersign pause --requester %s"
                 .formatted(String.join(", ", own), name)));
-    return lines;
+    return List.copyOf(lines);
   }
 
   /**

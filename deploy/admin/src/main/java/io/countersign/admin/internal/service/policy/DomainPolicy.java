@@ -106,7 +106,7 @@ public record DomainPolicy(String domain, long serial, String sha256, String tex
       Policy before = PolicyReader.parse(decoded(old));
       List<String> losses = new ArrayList<>(Consistency.losses(before, policy));
       losses.addAll(Consistency.retirements(before, policy));
-      return losses;
+      return List.copyOf(losses);
     } catch (ConfigException invalid) {
       return List.of(); // It must remain possible to replace an invalid policy.
     }

@@ -92,6 +92,6 @@ public final class RootRotation {
       ServiceHealth.beforeFinish(updater.folder(), service.name(), trust, version)
           .forEach(risk -> risks.add("The " + risk.subject() + ": " + risk.sentence()));
     }
-    return risks;
+    return List.copyOf(risks);
   }
 }

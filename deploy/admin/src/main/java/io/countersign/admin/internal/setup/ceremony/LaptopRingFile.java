@@ -38,38 +38,6 @@ public record LaptopRingFile(String ring, List<Path> holders, Key primary, Optio
   /** A key's shares can be locked for at most this many cards. */
   private static final int MOST_HOLDERS = Keepers.MOST - 1;
 
-  private static final String TEMPLATE =
-      """
-      # A ring of laptops. Review this file together before the ceremony: docs/setup/laptops.md.
-      version = %d
-      ring = %s
-      valid-for = 7300 days
-
-      # The first holder opens the ceremony. Their laptop deals each RSA key and each imported key.
-      administrator { enrolment = %s }
-      lead = %s
-
-      people = [
-      %s
-      ]
-
-      # Each laptop has a device, a coordinator and a requester. A meeting gives these host names their addresses.
-      devices = [
-      %s
-      ]
-      coordinators = [
-      %s
-      ]
-      requesters = [
-      %s
-      ]
-
-      # Any %d holders can sign, each with their laptop and their card. Only that many cards open a share.
-      keys = [
-      %s
-      ]
-      """;
-
   /**
    * A key of the ring.
    *
@@ -112,17 +80,47 @@ public record LaptopRingFile(String ring, List<Path> holders, Key primary, Optio
     problems.throwIfAny(RingFileDraft.HEADING);
 
     List<Laptop> laptops = people.stream().map(person -> Laptop.of(person.name())).toList();
-    return TEMPLATE.formatted(
-        RecommendedRing.VERSION.ringFile(),
-        RingFileDraft.word(ring),
-        people.get(0).enrolment(),
-        RingFileDraft.word(laptops.get(0).name()),
-        lines(people, RingFileDraft.Person::line),
-        lines(laptops, LaptopRingFile::deviceLine),
-        lines(laptops, LaptopRingFile::coordinatorLine),
-        lines(laptops, LaptopRingFile::requesterLine),
-        majority(),
-        String.join("\n", keyLines()));
+    return """
+    # A ring of laptops. Review this file together before the ceremony: docs/setup/laptops.md.
+    version = %d
+    ring = %s
+    valid-for = 7300 days
+
+    # The first holder opens the ceremony. Their laptop deals each RSA key and each imported key.
+    administrator { enrolment = %s }
+    lead = %s
+
+    people = [
+    %s
+    ]
+
+    # Each laptop has a device, a coordinator and a requester. A meeting gives these host names their addresses.
+    devices = [
+    %s
+    ]
+    coordinators = [
+    %s
+    ]
+    requesters = [
+    %s
+    ]
+
+    # Any %d holders can sign, each with their laptop and their card. Only that many cards open a share.
+    keys = [
+    %s
+    ]
+    """
+        .formatted(
+            RecommendedRing.VERSION.ringFile(),
+            RingFileDraft.word(ring),
+            people.get(0).enrolment(),
+            RingFileDraft.word(laptops.get(0).name()),
+            lines(people, RingFileDraft.Person::line),
+            lines(laptops, LaptopRingFile::deviceLine),
+            lines(laptops, LaptopRingFile::coordinatorLine),
+            lines(laptops, LaptopRingFile::requesterLine),
+            majority(),
+            String.join("\n", keyLines()));
   }
 
   private int majority() {

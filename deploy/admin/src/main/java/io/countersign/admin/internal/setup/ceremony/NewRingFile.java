@@ -53,32 +53,6 @@ public record NewRingFile(
         # Each of these signs one group of formats, and only files that approvers have compared.
         # With unlock = request, only approvers' cards open a key's shares, and lost cards lose it despite backups.
       """;
-  private static final String TEMPLATE =
-      """
-      # Review this file together before the ceremony. All settings are in docs/setup/ceremony.md.
-      version = %d
-      ring = %s
-
-      # Each site has a device with one share of each key, and a heartbeat source. Any %d sites can sign.
-      # With a second host, the device is alone on that one, behind a message server on the first.
-      # approvers = true prepares a node for the web console and ACME, which runs only once it is used.
-      sites = [
-      %s
-      ]
-
-      # Any two of them approve a request. The first also opens the ceremony with their card.
-      people = [
-      %s
-      ]
-
-      # With { name = operator, person = NAME }, that person's approval does not count for its signatures.
-      requesters = [ %s ]
-
-      keys = [
-        { name = swa, purpose = admin, %s }  # signs only changes to the ring
-      %s
-      ]
-      """;
 
   /**
    * Checks the file as a ceremony would, and only then writes it.
@@ -103,19 +77,44 @@ public record NewRingFile(
       problems.add("a ring has one coordinator, or three at three sites, not " + coordinators);
     }
     problems.throwIfAny(RingFileDraft.HEADING);
-    return TEMPLATE.formatted(
-            version.map(ChosenVersion::ringFile).orElse(3),
-            RingFileDraft.word(ring),
-            sites.size() / 2 + 1,
-            String.join("\n", siteLines),
-            String.join("\n", peopleLines),
-            operator(),
-            setting(adminType),
-            recommended
-                .map(one -> RELEASE_KEYS + String.join("\n", one.keys().lines()))
-                .orElse(
-                    "  { name = %s, purpose = document, %s }"
-                        .formatted(RingFileDraft.word(key), setting(type))))
+    return """
+    # Review this file together before the ceremony. All settings are in docs/setup/ceremony.md.
+    version = %d
+    ring = %s
+
+    # Each site has a device with one share of each key, and a heartbeat source. Any %d sites can sign.
+    # With a second host, the device is alone on that one, behind a message server on the first.
+    # approvers = true prepares a node for the web console and ACME, which runs only once it is used.
+    sites = [
+    %s
+    ]
+
+    # Any two of them approve a request. The first also opens the ceremony with their card.
+    people = [
+    %s
+    ]
+
+    # With { name = operator, person = NAME }, that person's approval does not count for its signatures.
+    requesters = [ %s ]
+
+    keys = [
+      { name = swa, purpose = admin, %s }  # signs only changes to the ring
+    %s
+    ]
+    """
+            .formatted(
+                version.map(ChosenVersion::ringFile).orElse(3),
+                RingFileDraft.word(ring),
+                sites.size() / 2 + 1,
+                String.join("\n", siteLines),
+                String.join("\n", peopleLines),
+                operator(),
+                setting(adminType),
+                recommended
+                    .map(one -> RELEASE_KEYS + String.join("\n", one.keys().lines()))
+                    .orElse(
+                        "  { name = %s, purpose = document, %s }"
+                            .formatted(RingFileDraft.word(key), setting(type))))
         + recommended.map(one -> one.setup().text()).orElse("");
   }
 

@@ -32,6 +32,6 @@ public final class OwnAddresses {
     }
     found.removeIf(address -> address instanceof Inet6Address && address.isLinkLocalAddress());
     found.sort(Comparator.comparing(address -> address instanceof Inet6Address));
-    return found;
+    return List.copyOf(found);
   }
 }

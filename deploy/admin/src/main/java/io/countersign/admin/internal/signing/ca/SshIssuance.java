@@ -91,7 +91,7 @@ public record SshIssuance(
             terms.extensions(),
             Octets.of(SshEncoding.key(authority.publicKey())));
     byte[] content = certificate.encode();
-    SshCertificate unused = SshCertificate.parse(content); // As the devices will.
+    var _ = SshCertificate.parse(content); // As the devices will.
     remark(certificate);
     return new Prepared(
         ToBeSigned.of(

@@ -134,7 +134,7 @@ final class SshOptions {
               .formatted(Name.printable(range)));
     }
     try {
-      NameRule unused = NameRule.parse("ip:" + range);
+      var _ = NameRule.parse("ip:" + range);
     } catch (IllegalArgumentException e) {
       throw refused(SOURCE_ADDRESS, "cannot have " + range + ": " + e.getMessage());
     }

@@ -125,7 +125,7 @@ public final class SshRevocations {
 
   private static void skip(ByteBuffer in, int strings) {
     for (int i = 0; i < strings; i++) {
-      byte[] unused = string(in);
+      var _ = string(in);
     }
   }
 

@@ -6,6 +6,7 @@ import io.countersign.client.ca.internal.Inventory;
 import io.countersign.protocol.internal.inventory.CertificateType;
 import java.math.BigInteger;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -82,6 +83,6 @@ public final class UnknownSshSerials {
         similar.add(new BigInteger(before + later.charAt(0) + rest.charAt(0) + later.substring(1)));
       }
     }
-    return similar;
+    return Collections.unmodifiableSet(similar);
   }
 }

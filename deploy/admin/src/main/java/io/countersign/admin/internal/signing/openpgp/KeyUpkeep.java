@@ -144,7 +144,7 @@ public final class KeyUpkeep {
       return run(command, Map.of(), edits -> edits.expire(key, expiry), this::publish);
     }
     if (!waiting.containsKey(BACK)) {
-      var unused = edits(Instant.now()).expire(key, expiry); // Refuses before anybody is asked.
+      var _ = edits(Instant.now()).expire(key, expiry); // Refuses before anybody is asked.
     }
     return runWithBackSignature(
         signer.get(), command, back -> edits -> edits.expire(key, expiry, back), this::publish);
@@ -265,7 +265,7 @@ public final class KeyUpkeep {
   private Reply bindRingKey(String name, Expiry expiry) throws IOException, InterruptedException {
     SigningKey subkey =
         new KeyCertificates(session.access()).identity(session.signingKey(name).name());
-    var unused = CertificateFiles.stored(session, name, given); // Warns before anybody is asked.
+    var _ = CertificateFiles.stored(session, name, given); // Warns before anybody is asked.
     if (!waitingState().containsKey(BACK)) {
       edits(Instant.now()).requireBindable(subkey, expiry);
     }

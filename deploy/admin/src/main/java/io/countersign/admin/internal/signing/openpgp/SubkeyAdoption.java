@@ -49,7 +49,7 @@ public final class SubkeyAdoption {
   /** Writes the script for the primary key's machine. Nobody is asked. */
   public void writeScript(Expiry expiry, OutputFile target) throws InterruptedException {
     // Refuse an older ring now, before the user goes to the offline machine.
-    var unused = requests.algorithm(key);
+    var _ = requests.algorithm(key);
     Instant now = Instant.now();
     target.write(Octets.of(given.script(expiry.after(now), now).getBytes(StandardCharsets.UTF_8)));
     say("the subkey's fingerprint is " + fingerprint());

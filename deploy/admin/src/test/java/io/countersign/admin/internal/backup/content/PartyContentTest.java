@@ -41,21 +41,24 @@ class PartyContentTest {
     Files.createSymbolicLink(folder.resolve("log/archive"), cold);
     Files.createFile(cold.resolve("log-000002.jsonl"));
     Files.createFile(cold.resolve("a.key"));
-    String settings =
-        """
-        version = 1, ring = local, node = vault, role = agents, cards = [], log = log
-        record { file = ring.jws, sha256 = "%s" }
-        listen { host = "127.0.0.1", port = 25520 }
-        identity = id.pem, agreement = ecdh.pem
-        tls { keystore = tls.p12, passphrase-file = pass }
-        held-keys { listen { host = "127.0.0.1", port = 7443 }, folder = vault }
-        console {
-          url = "https://localhost:8443", listen { host = "127.0.0.1", port = 8443 }, folder = web
-          api = [{ coordinator = coordinator-1, host = "127.0.0.1", port = 8440 }]
-          certificate = web/chain.pem, key = web/key.pem
-        }
-        """;
-    Path conf = Files.writeString(folder.resolve("node.conf"), settings.formatted("0".repeat(64)));
+
+    Path conf =
+        Files.writeString(
+            folder.resolve("node.conf"),
+            """
+            version = 1, ring = local, node = vault, role = agents, cards = [], log = log
+            record { file = ring.jws, sha256 = "%s" }
+            listen { host = "127.0.0.1", port = 25520 }
+            identity = id.pem, agreement = ecdh.pem
+            tls { keystore = tls.p12, passphrase-file = pass }
+            held-keys { listen { host = "127.0.0.1", port = 7443 }, folder = vault }
+            console {
+              url = "https://localhost:8443", listen { host = "127.0.0.1", port = 8443 }, folder = web
+              api = [{ coordinator = coordinator-1, host = "127.0.0.1", port = 8440 }]
+              certificate = web/chain.pem, key = web/key.pem
+            }
+            """
+                .formatted("0".repeat(64)));
 
     List<String> names = new ArrayList<>();
     PartyContent.of(conf, NodeConfigReader.read(conf)).visit((name, content) -> names.add(name));
@@ -90,16 +93,19 @@ class PartyContentTest {
             "journal/set-aside/events.journal")) {
       DurableFiles.create(folder.resolve(name), new byte[] {'x'});
     }
-    String settings =
-        """
-        version = 1, ring = local, node = first, role = coordinator, log = log
-        record { file = ring.jws, sha256 = "%s" }
-        listen { host = "127.0.0.1", port = 25520 }
-        identity = id.pem, agreement = ecdh.pem
-        tls { keystore = tls.p12, passphrase-file = pass }
-        coordinator { api { host = "127.0.0.1", port = 25521 }, journal = journal, vote-deadline = 2 s }
-        """;
-    Path conf = Files.writeString(folder.resolve("node.conf"), settings.formatted("0".repeat(64)));
+
+    Path conf =
+        Files.writeString(
+            folder.resolve("node.conf"),
+            """
+            version = 1, ring = local, node = first, role = coordinator, log = log
+            record { file = ring.jws, sha256 = "%s" }
+            listen { host = "127.0.0.1", port = 25520 }
+            identity = id.pem, agreement = ecdh.pem
+            tls { keystore = tls.p12, passphrase-file = pass }
+            coordinator { api { host = "127.0.0.1", port = 25521 }, journal = journal, vote-deadline = 2 s }
+            """
+                .formatted("0".repeat(64)));
 
     List<String> names = new ArrayList<>();
     PartyContent.of(conf, NodeConfigReader.read(conf)).visit((name, content) -> names.add(name));

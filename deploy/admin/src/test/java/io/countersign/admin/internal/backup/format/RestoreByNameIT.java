@@ -250,8 +250,7 @@ class RestoreByNameIT {
   @Test
   void aSiteRestoresFromItsOwnDirectoryWhileTheStoreIsDown() throws Exception {
     sealNode(-1);
-    Renewal.Settings unused =
-        Renewal.configure(folder(lost), Optional.of("false"), Optional.empty());
+    var _ = Renewal.configure(folder(lost), Optional.of("false"), Optional.empty());
     Files.delete(folder(lost).record());
     var source = new BackupSource(List.of(NODE), Optional.empty(), Optional.empty());
     var trust = new BackupTrust(List.of(), Optional.empty(), false);

@@ -25,7 +25,6 @@ import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.engine.internal.token.ProtectedFiles;
-import io.countersign.protocol.engine.internal.token.Protection;
 import io.countersign.protocol.engine.internal.token.SoftToken;
 import io.countersign.protocol.engine.internal.token.TokenKey;
 import io.countersign.protocol.evidence.Custody;
@@ -239,7 +238,7 @@ class RenewerIT {
   void aTokenThatOnlyASubdirectoryNamesIsNeverCalled(@TempDir Path hsm) throws Exception {
     Path log = folder().node(NODE).config().resolveSibling("log");
     SoftToken token = SoftToken.in(hsm.resolve("other"));
-    Protection unused = token.choice().enrol(log, NODE);
+    var _ = token.choice().enrol(log, NODE);
     ProtectedFiles.create(
         Files.createDirectory(log.resolve("keys")).resolve("identity.pem"), new byte[] {1});
     ProtectedFiles.forget();

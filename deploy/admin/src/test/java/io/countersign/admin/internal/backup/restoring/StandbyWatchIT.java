@@ -113,8 +113,7 @@ class StandbyWatchIT {
     Restore restore =
         new Restore(
             home, HotRing.RING.name(), trust, cards, List.of(), lines::add, token, acceptsPlain);
-    new StandbyWatch(
-            restore, source, DOWNTIME, unused -> live, this::restore, this::confirm, ticker)
+    new StandbyWatch(restore, source, DOWNTIME, _ -> live, this::restore, this::confirm, ticker)
         .takeOver(/* replace= */ true);
   }
 

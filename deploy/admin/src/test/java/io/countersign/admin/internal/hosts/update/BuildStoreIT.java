@@ -41,7 +41,7 @@ class BuildStoreIT {
   }
 
   private void add(Software.Build named, byte[] bytes) throws Exception {
-    store.add(named, unused -> new ByteArrayInputStream(bytes));
+    store.add(named, _ -> new ByteArrayInputStream(bytes));
   }
 
   @Test

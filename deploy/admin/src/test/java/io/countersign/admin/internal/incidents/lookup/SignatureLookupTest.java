@@ -143,7 +143,7 @@ class SignatureLookupTest {
 
   @Test
   void anotherSignatureOfTheSameBytesIsNotAYes() throws Exception {
-    Octets unused = sign(PSS);
+    var _ = sign(PSS);
     Octets other = TestEvidence.signature(RING, RING.request(DOCUMENT, PSS, "parallel", AT));
     assertThat(ask(other, DOCUMENT).verdict()).isEqualTo(Verdict.UNKNOWN);
   }

@@ -174,7 +174,7 @@ final class AddKeyCommand implements Callable<Integer> {
     }
     try (RingUpdater updater = admin.open(options)) {
       // Unfit limits are refused before any share is dealt.
-      var unused = limits().changed(updater.ring(), file.toString(), purposes);
+      var _ = limits().changed(updater.ring(), file.toString(), purposes);
       NewKey key = new NewKey(file.toString(), wanted, purposes, List.of());
       KeyDealing dealing =
           imported.isPresent()

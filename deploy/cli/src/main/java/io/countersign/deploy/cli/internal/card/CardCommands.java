@@ -149,7 +149,7 @@ public final class CardCommands {
       throw new CommandFailure(ExitCode.LOCAL, "with --held-at, --card must name a file");
     }
     named.requireFree(name);
-    OutputFile unused = output.of(name, options, held.file().stream().toList());
+    var _ = output.of(name, options, held.file().stream().toList());
     CardLocation location =
         node.isEmpty()
             ? named
@@ -198,7 +198,7 @@ public final class CardCommands {
           ExitCode.LOCAL, "--card names the file to write: give the token with --token");
     }
     named.requireFree(name);
-    OutputFile unused = output.of(name, options, List.of());
+    var _ = output.of(name, options, List.of());
     CardLocation location =
         AdoptedLocation.choose(
             named.file().get(), name, token, signatureId, agreementId, Console::say);

@@ -62,7 +62,7 @@ final class ConsoleVisit {
                 .runApproved(NAME, console.url());
       }
       Console.say("== the console shows the ring and the request's timeline. Press Enter to end.");
-      String unused = answers.readLine();
+      var _ = answers.readLine();
       if (!signed) {
         throw new CommandFailure(
             ExitCode.REFUSED, "the request was refused: run the demo again to approve one");

@@ -70,7 +70,7 @@ public final class CardOptions {
 
   /** Returns the card as the user named it, and fails the command if none was. */
   public String named() {
-    CardLocation unused = location();
+    var _ = location();
     return card;
   }
 

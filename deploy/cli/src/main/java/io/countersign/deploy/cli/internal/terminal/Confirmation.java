@@ -169,6 +169,7 @@ public final class Confirmation {
   }
 
   /** Returns the terminal of this process, if it is both standard input and standard output. */
+  @SuppressWarnings("SystemConsoleNull") // Java 25 has none without a terminal.
   public static Optional<Terminal> systemTerminal() {
     java.io.Console console = System.console();
     return console == null || !console.isTerminal()

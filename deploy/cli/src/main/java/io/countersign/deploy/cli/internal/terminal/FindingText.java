@@ -18,7 +18,7 @@ public final class FindingText {
     }
     List<String> lines = new ArrayList<>(List.of(head + finding.text()));
     lines.addAll(steps(finding.cure()));
-    return lines;
+    return List.copyOf(lines);
   }
 
   /** Returns the findings, and then the plan if a fault's cure must be ordered among others. */

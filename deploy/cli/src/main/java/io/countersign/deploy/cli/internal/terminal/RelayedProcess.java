@@ -49,7 +49,7 @@ public final class RelayedProcess {
     Process child = builder.start();
     Runtime.getRuntime().addShutdownHook(new Thread(child::destroy));
     if (typed && !prompts) {
-      Thread unused = start(System.in, child.getOutputStream(), hidden, true);
+      var _ = start(System.in, child.getOutputStream(), hidden, true);
     }
     Thread out = start(child.getInputStream(), System.out, hidden, false);
     Thread err = start(child.getErrorStream(), System.err, hidden, false);

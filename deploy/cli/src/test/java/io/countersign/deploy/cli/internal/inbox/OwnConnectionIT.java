@@ -561,7 +561,7 @@ class OwnConnectionIT {
 
   private Ring synchronize(ConnectionFile file, String cache) throws InterruptedException {
     CardConnection connection = new CardConnection(file, home.resolve(cache), card, warning -> {});
-    Inbox unused = Inbox.over(connection, card);
+    var _ = Inbox.over(connection, card);
     return connection.ring();
   }
 

@@ -157,7 +157,7 @@ public final class BenchCommand implements Callable<Integer> {
         new RingMeasurements(ofOwnRing, load, engine(), workspace, report);
     Build own = Build.own();
     if (packaged || parts.contains(BenchPart.build)) {
-      Path unused = own.sources(); // Fails now, and not after a quarter of an hour.
+      var _ = own.sources(); // Fails now, and not after a quarter of an hour.
     }
     List<String> shape = bits == null ? List.of() : List.of("--bits", bits.toString());
     Comparison.Settings settings =

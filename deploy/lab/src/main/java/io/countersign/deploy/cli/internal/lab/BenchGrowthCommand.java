@@ -55,7 +55,7 @@ final class BenchGrowthCommand implements Callable<Integer> {
     }
 
     if (scale == FULL) {
-      List<Growth.Cost> unused = measure(WARM_UP); // Lets Java load and compile the code.
+      var _ = measure(WARM_UP); // Lets Java load and compile the code.
     }
     List<Growth.Cost> large = measure(scale * TIMES);
     List<Growth.Cost> usual = measure(scale);

@@ -60,7 +60,7 @@ final class BenchPrimesCommand implements Callable<Integer> {
     double cpuBefore = cpuSeconds();
     for (int i = 0; i < times; i++) {
       long begin = System.nanoTime();
-      var unused = search.find("none", bits, random);
+      var _ = search.find("none", bits, random);
       seconds[i] = (System.nanoTime() - begin) / 1e9;
       Console.say(String.format(Locale.ROOT, "%d: %.2f s", i + 1, seconds[i]));
     }

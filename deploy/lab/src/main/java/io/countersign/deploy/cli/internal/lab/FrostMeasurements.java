@@ -51,7 +51,7 @@ record FrostMeasurements(SecretArithmetic engine) {
         long start = System.nanoTime();
         try (FrostNonces nonces =
             FrostNonces.generate(engine, random, header, key.secrets().get(0))) {
-          Octets unused =
+          var _ =
               nonces.sign(
                   key.record(),
                   key.share(1),

@@ -15,6 +15,6 @@ public final class LabCommands implements CommandProvider {
   @Override
   public void warmUp() {
     // Each role starts with different code, and a simulated ring has all roles.
-    var unused = Simulation.run(1, null);
+    var _ = Simulation.run(1, null);
   }
 }

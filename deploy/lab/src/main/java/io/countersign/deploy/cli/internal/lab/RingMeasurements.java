@@ -143,7 +143,7 @@ record RingMeasurements(
     workspace.run(Build.own(), folder, folder.path(), upgrade).successfully();
     if (load.warmUp != 0 && !wants(BenchPart.batch)) {
       Console.say("warming up with a batch that does not count");
-      Row unused = rates.batch(workspace, Build.own(), load.files, 1);
+      var _ = rates.batch(workspace, Build.own(), load.files, 1);
     }
     List<RsaRound> before = rates.batchRounds(workspace, Build.own(), load.files, load.rounds);
     Console.say("refreshing key " + KEY);

@@ -91,7 +91,7 @@ public final class ByzantineDevice implements AutoCloseable {
    * encrypted and signed, so only that target can notice.
    */
   public void lie(Network network, String to, Run run, ReshareMessage.Dealt real) {
-    send(network, to, dealings.computeIfAbsent(real.run(), unused -> spoil(run, real)).wire());
+    send(network, to, dealings.computeIfAbsent(real.run(), _ -> spoil(run, real)).wire());
   }
 
   private ReshareMessage.Dealt spoil(Run run, ReshareMessage.Dealt real) {

@@ -93,7 +93,7 @@ final class PauseChecker {
             device,
             "signs %s after it logged that %s".formatted(request.name(), one.pause.describe()));
       } else if (one.stopped) {
-        Set<String> signers = one.signers.computeIfAbsent(header, unused -> new TreeSet<>());
+        Set<String> signers = one.signers.computeIfAbsent(header, _ -> new TreeSet<>());
         if (signers.add(device) && signers.size() >= threshold) {
           trace.broken(
               "I2",

@@ -293,7 +293,7 @@ final class People {
           .trace()
           .say(actor.toString(), "cannot approve " + errand.name() + ": " + e.getMessage());
     }
-    return words;
+    return List.copyOf(words);
   }
 
   private OwnHand hand(

@@ -355,7 +355,7 @@ final class Requester {
         boolean usable =
             Mandate.isMandate(errand.signed().request())
                 && view.state().equals(RequestView.APPROVED);
-        result = Optional.of(found).filter(unused -> view.over() || usable);
+        result = Optional.of(found).filter(_ -> view.over() || usable);
       } else if (accepted && reply instanceof CoordinatorCommand.NotFound) {
         world.trace().broken("I6", errand.name(), "was accepted, and is not known any more");
       } else if (!(reply instanceof CoordinatorCommand.Accepted)) {

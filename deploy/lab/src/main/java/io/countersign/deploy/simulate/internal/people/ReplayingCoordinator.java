@@ -68,7 +68,7 @@ public final class ReplayingCoordinator implements Network.Interceptor, AutoClos
     PublicRecord sharing = key.sharing(SigningMode.PARALLEL).orElseThrow();
     List<Integer> signers = new ArrayList<>(IntStream.rangeClosed(1, key.n()).boxed().toList());
     while (signers.size() > key.record().threshold()) {
-      signers.remove(random.nextInt(signers.size()));
+      signers.remove(/* index */ random.nextInt(signers.size()));
     }
     int attempt = attempts++;
     int row = sharing.phf().rowsSeparating(signers).get(0);

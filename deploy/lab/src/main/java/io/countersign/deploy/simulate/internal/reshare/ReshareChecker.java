@@ -164,7 +164,7 @@ public final class ReshareChecker {
   private void completes(String node, Attempt attempt) {
     Ring.KeySet admin = rings.get(attempt.number() - 1).swa();
     boolean majority = 2 * admin.record().threshold() > admin.n();
-    List<Attempt> earlier = signed.computeIfAbsent(attempt.number(), unused -> new ArrayList<>());
+    List<Attempt> earlier = signed.computeIfAbsent(attempt.number(), _ -> new ArrayList<>());
     for (Attempt other : earlier) {
       if (!other.document().equals(attempt.document())
           && (majority || (other.automatic() && attempt.automatic()))) {

@@ -183,7 +183,7 @@ public final class DeviceNode extends Node {
         };
     beats = own;
     return () -> {
-      if (beats == own) {
+      if (own.equals(beats)) {
         beats = null;
       }
     };

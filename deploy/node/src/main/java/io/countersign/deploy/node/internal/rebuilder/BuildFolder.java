@@ -155,7 +155,7 @@ public final class BuildFolder {
           top = top.getParent()) {
         index
             .computeIfAbsent(
-                SignedPath.composed(top.relativize(file).toString()), unused -> new HashMap<>())
+                SignedPath.composed(top.relativize(file).toString()), _ -> new HashMap<>())
             .put(top, List.of(file));
       }
     }
@@ -274,15 +274,13 @@ public final class BuildFolder {
             }
             String name = String.valueOf(file.getFileName());
             if (attributes.isRegularFile() && names.contains(name)) {
-              found.computeIfAbsent(name, unused -> new ArrayList<>()).add(file);
+              found.computeIfAbsent(name, _ -> new ArrayList<>()).add(file);
             }
             return FileVisitResult.CONTINUE;
           }
 
-          /**
-           * Skips an unreadable entry, which the builder may have just removed, and notes denied
-           * access.
-           */
+          // Skips an unreadable entry, which the builder may have just removed, and notes denied
+          // access.
           @Override
           public FileVisitResult visitFileFailed(Path file, IOException failure) {
             if (failure instanceof AccessDeniedException && !file.endsWith("lost+found")) {

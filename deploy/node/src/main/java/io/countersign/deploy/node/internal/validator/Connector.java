@@ -39,7 +39,7 @@ record Connector(AddressGuard guard, DnsLookup dns, Deadline end) {
       CompletableFuture<Boolean> over = new CompletableFuture<>();
       try (Socket socket = new Socket(Proxy.NO_PROXY)) {
         // A timeout for each read would let a server send one byte at a time.
-        var unused =
+        var _ =
             over.completeOnTimeout(false, end.remaining().toMillis(), TimeUnit.MILLISECONDS)
                 .thenRun(() -> Closer.closeQuietly(socket));
         socket.connect(new InetSocketAddress(address, port), CONNECT_MILLIS);

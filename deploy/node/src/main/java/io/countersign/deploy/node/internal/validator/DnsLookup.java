@@ -63,7 +63,7 @@ record DnsLookup(Optional<Endpoint> resolver, Deadline end) {
     if (found.isEmpty()) {
       throw AcmeException.of("dns", host + " has no address");
     }
-    return found;
+    return List.copyOf(found);
   }
 
   List<String> texts(String name) {

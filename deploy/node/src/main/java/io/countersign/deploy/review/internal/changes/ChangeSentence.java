@@ -51,7 +51,7 @@ public final class ChangeSentence {
     // Changes of one sort share a phrase, so that many additions cannot crowd out a revocation.
     Map<String, List<String>> names = new LinkedHashMap<>();
     changes.forEach(
-        one -> names.computeIfAbsent(verb(one), unused -> new ArrayList<>()).addAll(one.names()));
+        one -> names.computeIfAbsent(verb(one), _ -> new ArrayList<>()).addAll(one.names()));
     Change first = changes.get(0);
     if (changes.size() == 1
         && first.action().equals("change")

@@ -111,7 +111,7 @@ public record ConfigurationDiff(List<Change> changes) {
                 old.getOrDefault(label, Entries.NONE),
                 fields.getOrDefault(label, Entries.NONE));
         if (!edit.from().equals(edit.to())) {
-          byField.computeIfAbsent(label, unused -> new ArrayList<>()).add(edit);
+          byField.computeIfAbsent(label, _ -> new ArrayList<>()).add(edit);
         }
       }
     });
@@ -138,7 +138,7 @@ public record ConfigurationDiff(List<Change> changes) {
     fields.forEach((label, value) -> {
       String start = Entries.SERIES.stream().filter(label::startsWith).findAny().orElse(label);
       names
-          .computeIfAbsent(List.of(start, value), unused -> new ArrayList<>())
+          .computeIfAbsent(List.of(start, value), _ -> new ArrayList<>())
           .add(label.substring(start.length()));
     });
     return names.entrySet().stream()

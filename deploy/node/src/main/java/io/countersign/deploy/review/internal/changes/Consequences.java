@@ -41,17 +41,15 @@ final class Consequences {
     next.forEach((seat, need) -> {
       if (!need.equals(old.get(seat))) {
         keysByDevice
-            .computeIfAbsent(seat.device(), unused -> new LinkedHashMap<>())
-            .computeIfAbsent(need, unused -> new ArrayList<>())
+            .computeIfAbsent(seat.device(), _ -> new LinkedHashMap<>())
+            .computeIfAbsent(need, _ -> new ArrayList<>())
             .add(seat.key());
       }
     });
     Map<Outcome, List<String>> devices = new LinkedHashMap<>();
     keysByDevice.forEach((device, needs) ->
         needs.forEach((need, keys) ->
-            devices
-                .computeIfAbsent(new Outcome(need, keys), unused -> new ArrayList<>())
-                .add(device)));
+            devices.computeIfAbsent(new Outcome(need, keys), _ -> new ArrayList<>()).add(device)));
     List<Change> changes = new ArrayList<>();
     devices.forEach((outcome, at) -> changes.add(describe(outcome, at)));
     for (KeyRecord key : affected) {

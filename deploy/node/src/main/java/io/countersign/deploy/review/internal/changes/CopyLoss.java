@@ -57,7 +57,7 @@ final class CopyLoss {
           whole.kind().equals(Custody.Copy.BACKUP)
               && has.contains(new Part(RenewingBackups.KIND, party, ""));
       if (worse && !renewed) {
-        parties.computeIfAbsent(whole.kind(), unused -> new LinkedHashSet<>()).add(party);
+        parties.computeIfAbsent(whole.kind(), _ -> new LinkedHashSet<>()).add(party);
       }
     }
     if (parties.isEmpty()) {

@@ -133,7 +133,7 @@ final class CustodyPhrases {
           sameThreshold && order.devices().equals(ReshareOrder.holders(after, key))
               ? "refresh the shares of %s"
               : "reshare %s to " + order.threshold() + " of " + next.size() + " devices";
-      keys.computeIfAbsent(form, unused -> new ArrayList<>()).add(order.key());
+      keys.computeIfAbsent(form, _ -> new ArrayList<>()).add(order.key());
     }
     keys.forEach((form, all) ->
         phrases.add(form.replace("%s", all.size() > 3 ? all.size() + " keys" : KeyNames.of(all))));
@@ -161,7 +161,7 @@ final class CustodyPhrases {
   }
 
   private void say(String form, String party) {
-    List<String> all = names.computeIfAbsent(form, unused -> new ArrayList<>());
+    List<String> all = names.computeIfAbsent(form, _ -> new ArrayList<>());
     if (!all.contains(party)) {
       all.add(party);
     }

@@ -250,8 +250,8 @@ final class Entries {
   private Fields entry(String kind, String name) {
     return new Fields(
         kinds
-            .computeIfAbsent(kind, unused -> new LinkedHashMap<>())
-            .computeIfAbsent(name, unused -> new LinkedHashMap<>()));
+            .computeIfAbsent(kind, _ -> new LinkedHashMap<>())
+            .computeIfAbsent(name, _ -> new LinkedHashMap<>()));
   }
 
   private void party(RingRecord.PartyEntry party, AccessPolicy policy) {

@@ -22,7 +22,7 @@ final class RepeatedChanges {
     Map<Object, List<Change>> alike = new LinkedHashMap<>();
     for (Change change : changes) {
       Object group = form(change).map(Object.class::cast).orElseGet(Object::new);
-      alike.computeIfAbsent(group, unused -> new ArrayList<>()).add(change);
+      alike.computeIfAbsent(group, _ -> new ArrayList<>()).add(change);
     }
     List<Change> merged = new ArrayList<>();
     alike.forEach((group, all) ->

@@ -41,7 +41,7 @@ public final class SoleSigners {
       SmallestSets was = SmallestSets.of(before, key);
       SmallestSets is = SmallestSets.of(after, key);
       if (!is.isAsSmallAs(was) && !(is.exact() && is.equals(was))) {
-        keysByText.computeIfAbsent(is.textWithExamples(), unused -> new ArrayList<>()).add(key);
+        keysByText.computeIfAbsent(is.textWithExamples(), _ -> new ArrayList<>()).add(key);
       }
     }
     List<String> lines = new ArrayList<>();

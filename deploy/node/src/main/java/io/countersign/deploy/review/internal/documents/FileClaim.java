@@ -65,7 +65,7 @@ public record FileClaim(SigningRequest request, Optional<CopyComparison> match) 
     }
     lines.addAll(parameters(file));
     lines.add("these are " + standing());
-    return lines;
+    return List.copyOf(lines);
   }
 
   private String standing() {
