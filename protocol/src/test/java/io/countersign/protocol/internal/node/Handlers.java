@@ -4,6 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.CodeModel;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.constant.ClassDesc;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -12,13 +19,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Asserts that a dispatcher has a handler for every case of a sealed type. Java 17 has no
- * exhaustive switch over types, and both Akka and a chain of {@code instanceof} tests skip an
- * unknown case silently.
+ * Asserts that a dispatcher has a handler for every case of a sealed type. The compiler does not
+ * notice an unknown case in Akka's builders, a chain of {@code instanceof} tests, or a switch with
+ * a default.
  *
- * <p>A case counts as handled if the dispatcher's bytecode tests for it with {@code instanceof},
- * names its class literal (as {@code onMessage} does), or reads the enum constant in a method that
- * calls {@code onMessageEquals}. Creating a message, a cast and a catch-all branch do not count.
+ * <p>A case counts as handled if the dispatcher's bytecode tests for it with {@code instanceof} or
+ * a switch, names its class literal (as {@code onMessage} does), or reads the enum constant in a
+ * method that calls {@code onMessageEquals}. Creating a message, a cast and a catch-all branch do
+ * not count.
  */
 public final class Handlers {
   private final String dispatcher;
@@ -51,7 +59,37 @@ public final class Handlers {
     assertThat(code.stream().map(JavaCodeUnit::getName))
         .as("methods of " + dispatcher.getName())
         .containsAll(names);
-    return new Handlers(dispatcher.getSimpleName(), code);
+    Handlers found = new Handlers(dispatcher.getSimpleName(), code);
+    found.handled.addAll(switchLabels(dispatcher, names));
+    return found;
+  }
+
+  /** Returns the types that pattern switches test for, which ArchUnit does not report. */
+  private static List<String> switchLabels(Class<?> dispatcher, List<String> methods) {
+    String file = "/" + dispatcher.getName().replace('.', '/') + ".class";
+    try (InputStream in = dispatcher.getResourceAsStream(file)) {
+      return ClassFile.of().parse(in.readAllBytes()).methods().stream()
+          .filter(method ->
+              methods.isEmpty()
+                  || methods.contains(
+                      method
+                          .methodName()
+                          .stringValue()
+                          .replaceFirst("^lambda\\$(\\w+)\\$\\d+$", "$1")))
+          .flatMap(method -> method.code().stream().flatMap(CodeModel::elementStream))
+          .flatMap(step ->
+              step instanceof InvokeDynamicInstruction call
+                      && call.name().equalsString("typeSwitch")
+                  ? call.bootstrapArgs().stream()
+                  : Stream.empty())
+          .flatMap(label ->
+              label instanceof ClassDesc type
+                  ? Stream.of(type.packageName() + "." + type.displayName())
+                  : Stream.empty())
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /**

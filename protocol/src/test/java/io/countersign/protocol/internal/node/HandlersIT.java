@@ -37,6 +37,14 @@ class HandlersIT {
       return List.of(Ask.class, Yes.class, No.class, onMessageEquals(Timer.TICK));
     }
 
+    int switchesWithoutNo(Message message) {
+      return switch (message) {
+        case Ask _, Yes _ -> 1;
+        case Timer _ -> 2;
+        default -> 3;
+      };
+    }
+
     Message sendsTock() {
       return Timer.TOCK;
     }
@@ -61,6 +69,14 @@ class HandlersIT {
         .hasMessageNotContaining("$Yes");
     handlers.assertCover(Message.class, No.class);
     handlers.assertCover(Message.class, Reply.class);
+  }
+
+  @Test
+  void countsTheLabelsOfASwitchAndNotItsDefault() {
+    Handlers handlers = Handlers.in(Dispatcher.class, "switchesWithoutNo");
+
+    assertThatThrownBy(() -> handlers.assertCover(Message.class)).hasMessageContaining("$No");
+    handlers.assertCover(Message.class, No.class);
   }
 
   @Test
