@@ -15,11 +15,19 @@ cd "$work"
 # Each of these prints the breaks, one in a line, by the name that the release notes must use.
 
 # documented CHECKOUT: prints each COMMAND of its reference, and each COMMAND --OPTION of their synopses.
+# A synopsis has only an option's short name, if there is one, so a first pass reads the long names from the tables.
 documented() {
-  awk '/^## countersign / { command = substr($0, 16); print command }
+  local page=$1/deploy/docs/reference/cli.md
+  awk 'NR == FNR { if (match($0, /^\| `-[A-Za-z], --[a-z-]+/)) long[substr($0, 5, 1)] = substr($0, 8, RLENGTH - 7); next }
+    /^## countersign / { command = substr($0, 16); print command }
     /^```/ { synopsis = $0 == "```text" }
-    synopsis && command { for (rest = $0; match(rest, /[[ (|]--[a-z0-9-]+/); rest = substr(rest, RSTART + RLENGTH)) print command, substr(rest, RSTART + 1, RLENGTH - 1) }' \
-    "$1/deploy/docs/reference/cli.md" | sort -u
+    synopsis && command {
+      for (rest = $0; match(rest, /[[ (|]-[A-Za-z0-9-]+/); rest = substr(rest, RSTART + RLENGTH)) {
+        option = substr(rest, RSTART + 1, RLENGTH - 1)
+        if (option ~ /^--/) print command, option
+        else for (letter in long) if (index(option, letter)) print command, long[letter]
+      }
+    }' "$page" "$page" | sort -u
 }
 broken_commands() {
   documented "$released" >before
@@ -52,7 +60,7 @@ broken_tutorial() {
   mapfile -t commands < <(awk '/^\$ / { print substr($0, 3); if ($0 == "$ echo $?") { getline; print } }' "$released/deploy/docs/start/tutorial.md")
   [ ${#commands[@]} -gt 8 ] || fail "the tutorial of $latest cannot be read"
   for n in "${!commands[@]}"; do
-    [ "${commands[n]}" != 'echo $?' ] || { wanted[n - 1]=${commands[n + 1]} && unset 'commands[n]' 'commands[n + 1]'; }
+    [ "${commands[n]:-}" != 'echo $?' ] || { wanted[n - 1]=${commands[n + 1]} && unset 'commands[n]' 'commands[n + 1]'; }
   done
   mkdir -m 700 gnupg
   export PATH=$root/deploy/bin:$PATH GNUPGHOME=$work/gnupg
