@@ -51,7 +51,9 @@
     <tests.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</tests.verifier>
     <!-- A module's own options. -->
     <tests.module></tests.module>
-    <argLine>-XX:+UseSerialGC ${tests.start} ${tests.machine} ${tests.verifier} ${tests.jit.late} ${tests.jit.unprofiled} ${tests.jit.early} ${tests.module}</argLine>
+    <!-- As the launchers: JNA loads libraries, and Akka uses Unsafe. -->
+    <tests.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</tests.access>
+    <argLine>-XX:+UseSerialGC ${tests.access} ${tests.start} ${tests.machine} ${tests.verifier} ${tests.jit.late} ${tests.jit.unprofiled} ${tests.jit.early} ${tests.module}</argLine>
     <tests.properties>${maven.multiModuleProjectDirectory}/.mvn/tests.properties</tests.properties>
     <!-- The default order depends on the file system. -->
     <tests.order>alphabetical</tests.order>
