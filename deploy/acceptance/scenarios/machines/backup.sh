@@ -30,7 +30,9 @@ says 3 'needs 2 of its custodians' cs backup restore usb/* "${cards[@]}"
 absent "$nodes/amber"
 
 with_cards north west
-says 0 'restored amber, basalt' cs backup restore usb/* "${cards[@]}" --wait "$limit" --yes
+says 3 "amber kept its shares' passphrase elsewhere" cs backup restore usb/* "${cards[@]}" --yes
+absent "$nodes/amber"
+says 0 'restored amber, basalt' cs backup restore usb/* "${cards[@]}" --without token --wait "$limit" --yes
 has said 'key main is in epoch'
 signs
 says 0 '"node-rollback-accepted".*restored from backup' entries amber

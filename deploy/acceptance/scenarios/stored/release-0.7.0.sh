@@ -15,8 +15,9 @@ absent waiting.conf.pending
 for list in waiting to-commit/signing; do must cs verify --list $list.conf --require compared=2; done
 
 with_cards ada cy
-COUNTERSIGN_HOME=$PWD/new-host says '[04]' 'basalt had a token' \
-  cs backup restore store/basalt-????????-*.backup --fingerprint "$(fingerprint)" "${cards[@]}" --yes
+restore=(backup restore store/basalt-????????-*.backup --fingerprint "$(fingerprint)" "${cards[@]}" --yes)
+COUNTERSIGN_HOME=$PWD/new-host says 3 'basalt had a token' cs "${restore[@]}"
+COUNTERSIGN_HOME=$PWD/new-host says '[04]' 'basalt' cs "${restore[@]}" --without token
 
 is_renewed() { [ "$(find store -name '*.backup' | wc -l)" -ge 10 ]; }
 STORE=$root/deploy/src/dist/bin/countersign-store STORE_FILES=100 "$countersign" backup seal --follow >renewal 2>&1 &
