@@ -60,8 +60,6 @@
     <!-- The tests with this tag are left out, except in the profile full. -->
     <excludedGroups>slow</excludedGroups>
     <akka.version>2.8.5</akka.version>
-    <!-- Only the released adapter HttpApi uses it, and only its message types. -->
-    <akka.http.version>10.5.3</akka.http.version>
     <jetty.version>12.1.16</jetty.version>
     <!-- Not before 3.3.0: earlier versions can lose an acknowledged write (RATIS-2605). -->
     <ratis.version>3.3.0</ratis.version>
@@ -100,21 +98,6 @@
         <version>6.1.3</version>
         <type>pom</type>
         <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>com.typesafe.akka</groupId>
-        <artifactId>akka-http_2.13</artifactId>
-        <version>${akka.http.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.typesafe.akka</groupId>
-        <artifactId>akka-http-core_2.13</artifactId>
-        <version>${akka.http.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.typesafe.akka</groupId>
-        <artifactId>akka-parsing_2.13</artifactId>
-        <version>${akka.http.version}</version>
       </dependency>
       <dependency>
         <groupId>org.eclipse.jetty</groupId>
@@ -478,7 +461,6 @@
                     <exclude>com.typesafe.akka:akka-remote_2.13:(,2.8.5),(2.8.5,)</exclude>
                     <exclude>com.typesafe.akka:akka-cluster_2.13:(,2.8.5),(2.8.5,)</exclude>
                     <exclude>com.typesafe.akka:akka-stream_2.13:(,2.8.5),(2.8.5,)</exclude>
-                    <exclude>com.typesafe.akka:akka-http-core_2.13:(,10.5.3),(10.5.3,)</exclude>
                     <exclude>com.typesafe.akka:*_3</exclude>
                     <exclude>org.lz4:lz4-java</exclude>
                     <exclude>org.projectlombok:lombok</exclude>

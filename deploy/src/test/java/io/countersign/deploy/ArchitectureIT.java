@@ -127,28 +127,12 @@ class ArchitectureIT {
             .resideInAnyPackage(DEVICE, AGENT, COORDINATOR, DEPLOY));
   }
 
-  /** Akka HTTP gets no fixes, so no node may give it a byte. */
   @Test
-  void onlyTheReleasedAdapterNamesAkkaHttpAndOnlyTheWebLayerJetty() {
-    String adapter = "io.countersign.coordinator.http";
+  void onlyTheWebLayerNamesJetty() {
     check(
         noClasses()
             .that()
-            .resideOutsideOfPackage(adapter)
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("akka.http.."));
-    check(
-        noClasses()
-            .that()
-            .resideOutsideOfPackage(adapter)
-            .should()
-            .dependOnClassesThat()
-            .haveNameMatching(".*\\.http\\.(HttpApi|BadHead).*"));
-    check(
-        noClasses()
-            .that()
-            .resideOutsideOfPackage(adapter + ".internal")
+            .resideOutsideOfPackage("io.countersign.coordinator.http.internal")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.eclipse.jetty.."));

@@ -1,6 +1,6 @@
 /**
- * The released way to run the coordinator's HTTP API inside another program. {@code HttpApi} adapts
- * the routes to Akka HTTP's types, and no node uses it.
+ * The settings of the coordinator's HTTP API. {@code internal} has the web layer, and {@code
+ * internal.routes} the API itself.
  */
 @NullMarked
 package io.countersign.coordinator.http;

@@ -6,7 +6,7 @@ import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Batches;
 import io.countersign.client.internal.RingAccess;
-import io.countersign.coordinator.http.HttpApi;
+import io.countersign.coordinator.http.internal.routes.ApiServer;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -40,14 +40,15 @@ class BatchRangesIT {
     access = ring.access;
   }
 
-  private static HttpApi.Answers counting(HttpApi.Answers api) {
+  private static ApiServer.Handler counting(ApiServer.Handler api) {
     return request -> {
-      if (!request.getUri().path().endsWith("/range")) {
-        return api.to(request);
+      if (!request.path().endsWith("/range")) {
+        return api.answer(request);
       }
       RANGES.incrementAndGet();
       // Release 0.2.0 takes the word for the id of a request.
-      return api.to(knowsRanges ? request : request.withUri("/v1/requests/other"));
+      return api.answer(
+          knowsRanges ? request : ServedRing.redirected(request, "/v1/requests/other"));
     };
   }
 

@@ -2,8 +2,6 @@ package io.countersign.deploy.ring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.http.javadsl.model.ContentTypes;
-import akka.http.javadsl.model.HttpResponse;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.countersign.admin.internal.incidents.devicelog.DeviceLogs;
@@ -12,6 +10,7 @@ import io.countersign.agent.Card;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Grants;
+import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.coordinator.internal.history.RequestHistory;
 import io.countersign.coordinator.journal.SyncedJournal;
 import io.countersign.deploy.client.ApiClient;
@@ -32,6 +31,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -78,17 +78,15 @@ class DeviceLogsOverApiIT {
   @Test
   void aCardAndAConnectionFileFindWhatTheHistoryHides(@TempDir Path folder) throws Exception {
     AtomicBoolean hides = new AtomicBoolean();
-    HttpResponse nothing =
-        HttpResponse.create()
-            .withEntity(ContentTypes.APPLICATION_JSON, "{\"requests\": [], \"next\": \"\"}");
+    Reply nothing = Reply.json(Map.of("requests", List.of(), "next", ""));
     try (ServedRing ring =
         new ServedRing(
             folder,
             api ->
                 call ->
-                    hides.get() && call.getUri().path().endsWith("/history")
+                    hides.get() && call.path().endsWith("/history")
                         ? CompletableFuture.completedFuture(nothing)
-                        : api.to(call))) {
+                        : api.answer(call))) {
       var system = ring.kit.system();
       RequestHistory.get(system)
           .follow(

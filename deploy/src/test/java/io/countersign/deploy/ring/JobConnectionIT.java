@@ -3,9 +3,6 @@ package io.countersign.deploy.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import akka.http.javadsl.model.HttpRequest;
-import akka.http.javadsl.model.HttpResponse;
-import akka.http.javadsl.model.headers.Connection;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.changes.party.Newcomer;
 import io.countersign.admin.internal.changes.party.PartyChanges;
@@ -14,6 +11,8 @@ import io.countersign.admin.internal.signing.ListSigning;
 import io.countersign.admin.internal.signing.ListedFiles;
 import io.countersign.admin.internal.signing.SigningList;
 import io.countersign.client.SigningOptions;
+import io.countersign.coordinator.http.internal.Reply;
+import io.countersign.coordinator.http.internal.Request;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.internal.ConnectionFile;
@@ -26,6 +25,7 @@ import io.countersign.protocol.evidence.internal.oidc.JobCall;
 import io.countersign.protocol.testing.MockIssuer;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,15 +46,16 @@ class JobConnectionIT {
 
   @TempDir Path folder;
 
-  private CompletableFuture<HttpResponse> answer(HttpRequest request) {
-    String path = request.getUri().path();
-    boolean allowed = request.getHeader(JobCall.HEADER).isPresent() || path.endsWith("oidc-keys");
-    HttpResponse response =
-        HttpResponse.create()
-            .withStatus(allowed && answers.containsKey(path) ? 200 : 404)
-            .withEntity(Json.write(answers.getOrDefault(path, Map.of())));
+  private CompletableFuture<Reply> answer(Request request) {
+    String path = request.path();
+    boolean allowed = request.header(JobCall.HEADER).isPresent() || path.endsWith("oidc-keys");
+    Reply reply =
+        new Reply(
+            allowed && answers.containsKey(path) ? 200 : 404,
+            Reply.BYTES,
+            Octets.of(Json.write(answers.getOrDefault(path, Map.of()))));
     return CompletableFuture.completedFuture(
-        path.endsWith("evidence") ? response.addHeader(Connection.create("close")) : response);
+        path.endsWith("evidence") ? reply.with("Connection", "close") : reply);
   }
 
   @Test

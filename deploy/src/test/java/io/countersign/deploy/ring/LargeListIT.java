@@ -57,9 +57,10 @@ class LargeListIT {
             home,
             api ->
                 request -> {
-                  POSTED_BYTES.addAndGet(request.entity().getContentLengthOption().orElse(0));
-                  boolean hidden = hidesEvidence && request.getUri().path().endsWith("/evidence");
-                  return api.to(hidden ? request.withUri("/v1/nothing") : request);
+                  POSTED_BYTES.addAndGet(request.body().length().orElse(0));
+                  boolean hidden = hidesEvidence && request.path().endsWith("/evidence");
+                  return api.answer(
+                      hidden ? ServedRing.redirected(request, "/v1/nothing") : request);
                 });
     Files.createFile(SubjectMark.in(Files.createDirectories(home.resolve("journal"))));
   }

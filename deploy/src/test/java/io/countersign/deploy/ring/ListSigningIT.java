@@ -100,16 +100,16 @@ class ListSigningIT {
             home,
             api ->
                 request -> {
-                  POSTS.addAndGet(request.method().value().equals("POST") ? 1 : 0);
-                  String path = request.getUri().path();
+                  POSTS.addAndGet(request.isPost() ? 1 : 0);
+                  String path = request.path();
                   if (!path.endsWith("/evidence")) {
-                    return api.to(request);
+                    return api.answer(request);
                   }
                   if (hidesEvidence || EVIDENCE_LEFT.getAndDecrement() <= 0) {
-                    return api.to(request.withUri("/v1/nothing"));
+                    return api.answer(ServedRing.redirected(request, "/v1/nothing"));
                   }
-                  WHOLE_FILES.addAndGet(request.getUri().query().get("known").isEmpty() ? 1 : 0);
-                  return api.to(ignoresKnown ? request.withUri(path) : request);
+                  WHOLE_FILES.addAndGet(request.query().get("known").isEmpty() ? 1 : 0);
+                  return api.answer(ignoresKnown ? ServedRing.redirected(request, path) : request);
                 });
     Files.createFile(SubjectMark.in(Files.createDirectories(home.resolve("journal"))));
   }

@@ -3,17 +3,19 @@ package io.countersign.deploy.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import akka.http.javadsl.model.ContentTypes;
-import akka.http.javadsl.model.HttpResponse;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Grants;
 import io.countersign.client.internal.formats.RawSubject;
-import io.countersign.coordinator.http.HttpApi;
+import io.countersign.coordinator.http.internal.Body;
+import io.countersign.coordinator.http.internal.Reply;
+import io.countersign.coordinator.http.internal.Request;
+import io.countersign.coordinator.http.internal.routes.ApiServer;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +41,7 @@ class RoundTripsIT {
   private static final String RECORD = "/v1/records/1";
 
   private final List<String> calls = new CopyOnWriteArrayList<>();
-  private final Queue<UnaryOperator<HttpApi.Answers>> mishaps = new ConcurrentLinkedQueue<>();
+  private final Queue<UnaryOperator<ApiServer.Handler>> mishaps = new ConcurrentLinkedQueue<>();
   private final ServedRing ring;
 
   RoundTripsIT(@TempDir Path folder) throws Exception {
@@ -48,14 +50,14 @@ class RoundTripsIT {
             folder,
             api ->
                 request -> {
-                  String path = request.getUri().path();
+                  String path = request.path();
                   // The number of polls depends on the machine's speed.
                   if (!path.matches(SUBMIT + "/[0-9a-f]{64}")) {
                     calls.add(path);
                   }
-                  UnaryOperator<HttpApi.Answers> mishap =
+                  UnaryOperator<ApiServer.Handler> mishap =
                       path.equals(SUBMIT) ? mishaps.poll() : null;
-                  return (mishap == null ? api : mishap.apply(api)).to(request);
+                  return (mishap == null ? api : mishap.apply(api)).answer(request);
                 });
   }
 
@@ -172,7 +174,7 @@ class RoundTripsIT {
     grant(2, 1);
     sign("a", GRANTED);
     mishaps.add(
-        api -> request -> api.to(request).thenApply(lost -> HttpResponse.create().withStatus(503)));
+        api -> request -> api.answer(request).thenApply(lost -> new Reply(503, "", Octets.EMPTY)));
 
     assertThat(sign("b", GRANTED)).endsWith(SUBMIT, SUBMIT).doesNotContain(LIST);
   }
@@ -180,11 +182,17 @@ class RoundTripsIT {
   @Test
   void aCoordinatorThatRejectsAConditionGetsNoMore() throws Exception {
     sign("a", SigningOptions.DEFAULT);
+    Octets unknown =
+        Octets.of("{\"request\":\"x\",\"unknown\":0}".getBytes(StandardCharsets.UTF_8));
     mishaps.add(api ->
         request ->
-            api.to(
-                request.withEntity(
-                    ContentTypes.APPLICATION_JSON, "{\"request\":\"x\",\"unknown\":0}")));
+            api.answer(
+                Request.of(
+                    request.method(),
+                    request.target(),
+                    request.headers(),
+                    Body.of(unknown),
+                    request.peer())));
 
     assertThat(sign("b", SigningOptions.DEFAULT)).endsWith(SUBMIT, RECORD, SUBMIT);
     assertThat(sign("c", SigningOptions.DEFAULT)).containsExactly(RECORD, SUBMIT);

@@ -6,8 +6,9 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Behaviors;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.coordinator.CoordinatorCommand;
-import io.countersign.coordinator.http.HttpApi;
 import io.countersign.coordinator.http.HttpSetup;
+import io.countersign.coordinator.http.internal.Request;
+import io.countersign.coordinator.http.internal.routes.ApiServer;
 import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.protocol.evidence.Ring;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLEngine;
@@ -56,7 +56,7 @@ final class ServedRing implements AutoCloseable {
   /**
    * @param between puts the test's own handling before the API
    */
-  ServedRing(Path folder, UnaryOperator<HttpApi.Answers> between) throws Exception {
+  ServedRing(Path folder, UnaryOperator<ApiServer.Handler> between) throws Exception {
     kit = LostNodeTest.kit(folder);
     NodeFiles files = NodeFiles.write(made, folder);
     TestProbe<RingOfActors.Event> events = kit.createTestProbe();
@@ -87,7 +87,7 @@ final class ServedRing implements AutoCloseable {
   }
 
   /** Starts the API, and returns its port. */
-  private int serve(ActorRef<RingOfActors.Message> ring, UnaryOperator<HttpApi.Answers> between)
+  private int serve(ActorRef<RingOfActors.Message> ring, UnaryOperator<ApiServer.Handler> between)
       throws Exception {
     ActorRef<CoordinatorCommand> coordinator =
         kit.spawn(
@@ -106,12 +106,14 @@ final class ServedRing implements AutoCloseable {
             HttpSetup.Limits.defaults(),
             records,
             false);
-    HttpApi.Answers api = between.apply(HttpApi.serving(kit.system(), coordinator, setup));
-    return HttpApi.bind(kit.system(), () -> api, setup)
-        .toCompletableFuture()
-        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-        .localAddress()
-        .getPort();
+    ApiServer.Handler api =
+        between.apply(ApiServer.serving(kit.system(), coordinator, setup, Optional.empty()));
+    return ApiServer.listen(kit.system(), api, setup, Set.of()).address().getPort();
+  }
+
+  /** Returns the same request for another path and query. */
+  static Request redirected(Request request, String target) {
+    return Request.of(request.method(), target, request.headers(), request.body(), request.peer());
   }
 
   private SSLEngine engine() {

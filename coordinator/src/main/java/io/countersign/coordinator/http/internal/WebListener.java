@@ -1,6 +1,5 @@
 package io.countersign.coordinator.http.internal;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,13 +10,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.eclipse.jetty.io.ArrayByteBufferPool;
-import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.util.Callback;
-import org.eclipse.jetty.util.IO;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
@@ -33,7 +30,6 @@ public final class WebListener implements AutoCloseable {
   private static final int POOLED_BUFFER_BYTES = 64 * 1024;
 
   private final Server server;
-  private final FairConnector connector;
   private final InetSocketAddress address;
 
   /** The application behind a listener. No method may block. */
@@ -90,8 +86,7 @@ public final class WebListener implements AutoCloseable {
     }
   }
 
-  private WebListener(Server server, FairConnector connector, InetSocketAddress address) {
-    this.connector = connector;
+  private WebListener(Server server, InetSocketAddress address) {
     this.server = server;
     this.address = address;
   }
@@ -142,7 +137,7 @@ public final class WebListener implements AutoCloseable {
     connector.open();
     LifeCycle.start(server);
     return new WebListener(
-        server, connector, new InetSocketAddress(address.getAddress(), connector.getLocalPort()));
+        server, new InetSocketAddress(address.getAddress(), connector.getLocalPort()));
   }
 
   private static QueuedThreadPool threads(String name, int maxThreads) {
@@ -156,16 +151,6 @@ public final class WebListener implements AutoCloseable {
   /** Returns the bound address, with the port that was chosen if 0 was asked for. */
   public InetSocketAddress address() {
     return address;
-  }
-
-  /** Frees the port, and goes on serving the connections that are open. */
-  public void stopAccepting() {
-    IO.close((Closeable) connector.getTransport());
-    // The JDK closes a registered channel only at its selector's next round.
-    connector
-        .getSelectorManager()
-        .getBeans(ManagedSelector.class)
-        .forEach(selector -> selector.submit(nothing -> {}));
   }
 
   /** Stops listening, and closes all connections. */

@@ -5,13 +5,11 @@ import static io.countersign.coordinator.http.internal.TestListener.reply;
 import static io.countersign.coordinator.http.internal.TestListener.statuses;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -125,26 +123,6 @@ class ListenerLimitsIT {
           .endsWith("the head did not arrive in time");
       assertThat(statuses(impatient.send(LOCAL, "GET / HTTP/1.1\r\nHost: a\r\n\r\nGE")))
           .containsExactly("200", "408");
-    }
-  }
-
-  @Test
-  void aListenerThatHasStoppedAcceptingFinishesItsCalls() throws IOException {
-    try (TestListener ending = new TestListener(LIMITS, WebListener.Fairness.none())) {
-      Socket open = ending.send(LOCAL, HEAD + "Content-Length: 1\r\nExpect: 100-continue\r\n\r\n");
-      assertThat(new String(open.getInputStream().readNBytes(12), ISO_8859_1)).endsWith("100");
-      ending.stopAccepting();
-
-      open.getOutputStream().write('x');
-      assertThat(statuses(open)).containsExactly("200");
-      // The selector frees the port a moment later.
-      assertThatIOException()
-          .isThrownBy(() -> {
-            for (int tries = 0; tries < 2_000; tries++) {
-              ending.send(LOCAL, "").close();
-              LockSupport.parkNanos(10_000_000);
-            }
-          });
     }
   }
 

@@ -96,10 +96,6 @@ final class TestListener implements WebListener.Service, AutoCloseable {
     return STATUS.matcher(reply(socket)).results().map(found -> found.group(1)).toList();
   }
 
-  void stopAccepting() {
-    listener.stopAccepting();
-  }
-
   @Override
   public void close() {
     listener.close();

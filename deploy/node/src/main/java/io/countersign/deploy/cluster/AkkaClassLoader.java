@@ -24,7 +24,7 @@ public final class AkkaClassLoader extends ClassLoader {
   /** Also hides the defaults, and with them the serializers, that only coordinators use. */
   private static final AkkaClassLoader LEAN =
       new AkkaClassLoader(
-          List.of("akka-http", "akka-persistence", "akka-cluster-tools", "slick", "coordinator-"));
+          List.of("akka-persistence", "akka-cluster-tools", "slick", "coordinator-"));
 
   private static final String DEFAULTS = "reference.conf";
 

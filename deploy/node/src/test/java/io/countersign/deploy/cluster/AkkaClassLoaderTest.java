@@ -16,11 +16,11 @@ class AkkaClassLoaderTest {
   }
 
   @Test
-  void onlyACoordinatorGetsTheDefaultsOfItsJournalAndItsApi() {
+  void onlyACoordinatorGetsTheDefaultsOfItsJournal() {
     Config coordinator = settings(Role.COORDINATOR);
     Config device = settings(Role.DEVICE);
 
-    assertThat(List.of("akka.http.server", "akka.persistence.journal", "jdbc-journal"))
+    assertThat(List.of("akka.persistence.journal", "jdbc-journal"))
         .allMatch(coordinator::hasPath)
         .noneMatch(device::hasPath);
     assertThat(device.getConfig("akka.cluster.typed"))

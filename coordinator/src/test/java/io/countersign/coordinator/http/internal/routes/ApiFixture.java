@@ -6,15 +6,14 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.stream.javadsl.Tcp.ServerBinding;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.FakeNet;
 import io.countersign.coordinator.MandateSamples;
 import io.countersign.coordinator.MemoryRecords;
 import io.countersign.coordinator.TestCoordinator;
-import io.countersign.coordinator.http.HttpApi;
 import io.countersign.coordinator.http.HttpSetup;
+import io.countersign.coordinator.http.internal.WebListener;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.ca.OpenPgpReading;
 import io.countersign.coordinator.internal.ca.OpenPgpStore;
@@ -55,7 +54,8 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -71,9 +71,9 @@ final class ApiFixture {
   private final FakeNet net;
   private final MemoryRecords records;
   private final TestCoordinator coordinator;
-  private final ServerBinding binding;
+  private final WebListener listener;
   private final HttpClient terminal;
-  private volatile HttpApi.Answers answers;
+  private volatile ApiServer.Handler handler;
   private final AtomicInteger engines = new AtomicInteger();
   private final AtomicInteger fronts = new AtomicInteger();
 
@@ -103,16 +103,14 @@ final class ApiFixture {
             new RequestHistory.Sources(
                 folder, SyncedJournal.get(coordinator.system()).file().source(), false));
     HttpSetup setup = setup(Clock.systemUTC());
-    this.answers =
-        HttpApi.serving(
+    this.handler =
+        ApiServer.serving(
             coordinator.system(),
             coordinator.system(),
             setup,
-            made.agreement(TestRing.COORDINATOR));
-    this.binding =
-        HttpApi.bind(coordinator.system(), () -> answers, setup)
-            .toCompletableFuture()
-            .get(30, TimeUnit.SECONDS);
+            Optional.of(made.agreement(TestRing.COORDINATOR)));
+    this.listener =
+        ApiServer.listen(coordinator.system(), request -> handler.answer(request), setup, Set.of());
     this.terminal = HttpClient.newBuilder().sslContext(made.tls(TestRing.REQUESTER)).build();
   }
 
@@ -147,7 +145,8 @@ final class ApiFixture {
   /** Moves the clock of the routes ahead; the coordinator behind them keeps its own. */
   void ahead(Duration offset) {
     HttpSetup later = setup(Clock.offset(Clock.systemUTC(), offset));
-    answers = HttpApi.serving(coordinator.system(), coordinator.system(), later);
+    handler =
+        ApiServer.serving(coordinator.system(), coordinator.system(), later, Optional.empty());
   }
 
   /** Gives the coordinator a request for the document without the checks of the API. */
@@ -202,12 +201,12 @@ final class ApiFixture {
                 }),
                 "front-" + fronts.incrementAndGet(),
                 Props.empty());
-    answers =
-        HttpApi.serving(
+    handler =
+        ApiServer.serving(
             coordinator.system(),
             front,
             setup(Clock.systemUTC()),
-            made.agreement(TestRing.COORDINATOR));
+            Optional.of(made.agreement(TestRing.COORDINATOR)));
   }
 
   /** Waits for what the routes write and read in the background. */
@@ -218,13 +217,13 @@ final class ApiFixture {
   }
 
   /** Returns the routes, for calls without a connection. */
-  HttpApi.Answers answers() {
-    return answers;
+  ApiServer.Handler handler() {
+    return handler;
   }
 
   /** Answers as a standby from now on. */
   void standBy() {
-    answers = HttpApi.standingBy(coordinator.system(), () -> "another serves");
+    handler = ApiServer.standingBy(() -> "another serves");
   }
 
   /** Returns the number of TLS engines that the listener has created. */
@@ -261,11 +260,11 @@ final class ApiFixture {
   }
 
   int port() {
-    return binding.localAddress().getPort();
+    return listener.address().getPort();
   }
 
   void end() throws Exception {
-    binding.unbind().toCompletableFuture().get(30, TimeUnit.SECONDS);
+    listener.close();
     coordinator.close();
     net.close();
   }

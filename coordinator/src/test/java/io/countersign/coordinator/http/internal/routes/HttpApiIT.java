@@ -3,15 +3,14 @@ package io.countersign.coordinator.http.internal.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import akka.stream.javadsl.Tcp.ServerBinding;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.coordinator.CoordinatorLimits;
 import io.countersign.coordinator.FakeNet;
 import io.countersign.coordinator.MemoryRecords;
 import io.countersign.coordinator.Rings;
 import io.countersign.coordinator.TestCoordinator;
-import io.countersign.coordinator.http.HttpApi;
 import io.countersign.coordinator.http.HttpSetup;
+import io.countersign.coordinator.http.internal.WebListener;
 import io.countersign.coordinator.journal.FaultyStore;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.KeyRecord;
@@ -49,8 +48,9 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
@@ -68,7 +68,7 @@ class HttpApiIT {
 
   private static FakeNet net;
   private static TestCoordinator coordinator;
-  private static ServerBinding binding;
+  private static WebListener listener;
   private static HttpClient operator;
   private static volatile boolean full;
 
@@ -82,25 +82,24 @@ class HttpApiIT {
             folder,
             CoordinatorLimits.defaults(),
             disk -> new FaultyStore(disk, HttpApiIT::fault));
-    binding = bind(Duration.ofMinutes(5));
+    listener = listen(Duration.ofMinutes(5));
     operator = client(TestRing.REQUESTER);
   }
 
-  private static ServerBinding bind(Duration bodyTime) throws Exception {
-    return HttpApi.bind(
-            coordinator.system(),
-            coordinator.system(),
-            new HttpSetup(
-                TestRing.COORDINATOR,
-                RING.ring(),
-                "127.0.0.1",
-                0,
-                HttpApiIT::engine,
-                Clock.systemUTC(),
-                limits(bodyTime),
-                MemoryRecords.from(RING.text())))
-        .toCompletableFuture()
-        .get(30, TimeUnit.SECONDS);
+  private static WebListener listen(Duration bodyTime) throws Exception {
+    HttpSetup setup =
+        new HttpSetup(
+            TestRing.COORDINATOR,
+            RING.ring(),
+            "127.0.0.1",
+            0,
+            HttpApiIT::engine,
+            Clock.systemUTC(),
+            limits(bodyTime),
+            MemoryRecords.from(RING.text()));
+    var system = coordinator.system();
+    return ApiServer.listen(
+        system, ApiServer.serving(system, system, setup, Optional.empty()), setup, Set.of());
   }
 
   private static SSLEngine engine() {
@@ -113,7 +112,7 @@ class HttpApiIT {
 
   @AfterAll
   static void end() throws Exception {
-    binding.unbind().toCompletableFuture().get(30, TimeUnit.SECONDS);
+    listener.close();
     coordinator.close();
     net.close();
   }
@@ -407,7 +406,7 @@ class HttpApiIT {
 
   @Test
   void doesNotWaitForABodyThatTrickles() throws Exception {
-    ServerBinding impatient = bind(Duration.ofMillis(50));
+    WebListener impatient = listen(Duration.ofMillis(50));
     try {
       // A body that kept its slot after its time would make the last one a 503.
       for (int i = 0; i <= BODIES; i++) {
@@ -416,15 +415,15 @@ class HttpApiIT {
         }
       }
     } finally {
-      impatient.unbind().toCompletableFuture().get(30, TimeUnit.SECONDS);
+      impatient.close();
     }
   }
 
   @Test
   void readsFewBodiesAtTheSameTime() throws Exception {
-    try (Socket first = trickle(binding);
-        Socket second = trickle(binding);
-        Socket third = trickle(binding)) {
+    try (Socket first = trickle(listener);
+        Socket second = trickle(listener);
+        Socket third = trickle(listener)) {
       Map<Socket, CompletableFuture<String>> lines = new HashMap<>();
       for (Socket socket : List.of(first, second, third)) {
         lines.put(
@@ -447,11 +446,11 @@ class HttpApiIT {
   }
 
   /** A connection that has sent one byte of a hundred. */
-  private static Socket trickle(ServerBinding to) throws IOException {
+  private static Socket trickle(WebListener to) throws IOException {
     Socket socket =
         RING.tls(TestRing.REQUESTER)
             .getSocketFactory()
-            .createSocket("127.0.0.1", to.localAddress().getPort());
+            .createSocket("127.0.0.1", to.address().getPort());
     socket
         .getOutputStream()
         .write(
@@ -508,7 +507,7 @@ class HttpApiIT {
   }
 
   private static URI uri(String path) {
-    return URI.create("https://127.0.0.1:" + binding.localAddress().getPort() + path);
+    return URI.create("https://127.0.0.1:" + listener.address().getPort() + path);
   }
 
   private static HttpResponse<String> get(HttpClient client, String path) throws Exception {

@@ -2,14 +2,13 @@ package io.countersign.coordinator.http.internal.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.stream.javadsl.Tcp.ServerBinding;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.coordinator.FakeNet;
 import io.countersign.coordinator.MemoryRecords;
 import io.countersign.coordinator.Rings;
 import io.countersign.coordinator.TestCoordinator;
-import io.countersign.coordinator.http.HttpApi;
 import io.countersign.coordinator.http.HttpSetup;
+import io.countersign.coordinator.http.internal.WebListener;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
@@ -24,8 +23,9 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -38,27 +38,26 @@ class RecordsApiIT {
   private final MemoryRecords records = new MemoryRecords();
   private final FakeNet net = new FakeNet(made);
   private final TestCoordinator coordinator;
-  private final ServerBinding binding;
+  private final WebListener listener;
   private final HttpClient operator = client(TestRing.REQUESTER);
   private final String first = made.next(ring, RingChange.of(ring).revoke(TestRing.VISITOR));
 
   RecordsApiIT(@TempDir Path folder) throws Exception {
     this.coordinator = TestCoordinator.start(made, net, folder, records);
-    this.binding =
-        HttpApi.bind(
-                coordinator.system(),
-                coordinator.system(),
-                new HttpSetup(
-                    TestRing.COORDINATOR,
-                    ring,
-                    "127.0.0.1",
-                    0,
-                    this::engine,
-                    Clock.systemUTC(),
-                    HttpSetup.Limits.defaults(),
-                    records))
-            .toCompletableFuture()
-            .get(30, TimeUnit.SECONDS);
+    HttpSetup setup =
+        new HttpSetup(
+            TestRing.COORDINATOR,
+            ring,
+            "127.0.0.1",
+            0,
+            this::engine,
+            Clock.systemUTC(),
+            HttpSetup.Limits.defaults(),
+            records);
+    var system = coordinator.system();
+    this.listener =
+        ApiServer.listen(
+            system, ApiServer.serving(system, system, setup, Optional.empty()), setup, Set.of());
   }
 
   private SSLEngine engine() {
@@ -70,7 +69,7 @@ class RecordsApiIT {
 
   @AfterEach
   void end() throws Exception {
-    binding.unbind().toCompletableFuture().get(30, TimeUnit.SECONDS);
+    listener.close();
     coordinator.close();
     net.close();
   }
@@ -186,7 +185,7 @@ class RecordsApiIT {
   }
 
   private URI uri(String path) {
-    return URI.create("https://127.0.0.1:" + binding.localAddress().getPort() + path);
+    return URI.create("https://127.0.0.1:" + listener.address().getPort() + path);
   }
 
   private HttpResponse<String> get(HttpClient client, String path) throws Exception {

@@ -2,24 +2,22 @@ package io.countersign.coordinator.http.internal.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.http.javadsl.model.ContentTypes;
-import akka.http.javadsl.model.HttpEntities;
-import akka.http.javadsl.model.HttpEntity;
-import akka.http.javadsl.model.HttpHeader;
-import akka.http.javadsl.model.HttpRequest;
-import akka.http.javadsl.model.HttpResponse;
-import akka.http.javadsl.model.headers.Authorization;
-import akka.http.javadsl.model.headers.RawHeader;
-import akka.stream.javadsl.Source;
-import akka.util.ByteString;
 import io.countersign.coordinator.http.HttpSetup;
+import io.countersign.coordinator.http.internal.Body;
+import io.countersign.coordinator.http.internal.Peer;
+import io.countersign.coordinator.http.internal.Reply;
+import io.countersign.coordinator.http.internal.Request;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -52,7 +50,7 @@ class UploadQuotaIT {
           api.unsignedCall(name, challenge, "/proposer", "")
               .sign(made.ring().agent(name).orElseThrow().serial(), people.signer(name));
 
-      assertThat(firstRefusal(RawHeader.create(AgentCalls.PASS, pass)))
+      assertThat(firstRefusal(Map.entry(AgentCalls.PASS, pass)))
           .contains("2 requests are arriving already from card " + name);
     }
   }
@@ -64,21 +62,23 @@ class UploadQuotaIT {
     byte[] body = Json.write(new TokenRoutes.TokenBody("ci", hash, "submit", 1));
     ApiFixture.json(api.send("/v1/tokens", new String(body, StandardCharsets.UTF_8), ""));
 
-    assertThat(firstRefusal(Authorization.oauth2(token))).contains("from requester operator");
+    assertThat(firstRefusal(Map.entry("Authorization", "Bearer " + token)))
+        .contains("from requester operator");
   }
 
   /** Starts as many uploads as all callers may have, whose bodies never arrive. */
-  private String firstRefusal(HttpHeader credentials) throws Exception {
-    CompletableFuture<HttpResponse> first = new CompletableFuture<>();
+  private String firstRefusal(Map.Entry<String, String> credentials) throws Exception {
+    CompletableFuture<Reply> first = new CompletableFuture<>();
     for (int i = 0; i < HttpSetup.Limits.defaults().bodies(); i++) {
-      HttpRequest upload =
-          HttpRequest.POST("/v1/requests")
-              .addHeader(credentials)
-              .withEntity(
-                  HttpEntities.create(
-                      ContentTypes.APPLICATION_JSON, 100, Source.<ByteString>never()));
-      api.answers().to(upload).thenAccept(first::complete);
+      Request upload =
+          Request.of(
+              "POST",
+              "/v1/requests",
+              List.of(credentials, Map.entry("Content-Type", Reply.JSON)),
+              new Body(OptionalLong.of(100), CompletableFuture::new),
+              new Peer(InetAddress.getLoopbackAddress(), Optional.empty(), () -> {}));
+      api.handler().answer(upload).thenAccept(first::complete);
     }
-    return ((HttpEntity.Strict) first.get(1, TimeUnit.MINUTES).entity()).getData().utf8String();
+    return new String(first.get(1, TimeUnit.MINUTES).body().toByteArray(), StandardCharsets.UTF_8);
   }
 }
