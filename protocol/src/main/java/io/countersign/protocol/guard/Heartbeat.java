@@ -158,17 +158,6 @@ public final class Heartbeat {
     return now.bootId().equals(earlier.bootId()) ? longer(byWall, now.since(earlier)) : byWall;
   }
 
-  /**
-   * Returns false.
-   *
-   * @deprecated time switched off never erases a device, so there is nothing to confirm
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public boolean isInDoubt(State state, Reading now) {
-    return false;
-  }
-
   /** Returns the state to save for the device's next start. */
   public Mark mark(State state, Reading now) {
     Duration running = runningSilence(state, now);
