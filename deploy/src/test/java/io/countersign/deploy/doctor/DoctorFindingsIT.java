@@ -2,6 +2,7 @@ package io.countersign.deploy.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.deploy.doctor.internal.Examination;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.testing.TestPorts;
@@ -91,7 +92,11 @@ class DoctorFindingsIT {
   }
 
   private static List<String> findings(RingFolder ring) throws InterruptedException {
-    return new RingCheck(ring, Clock.systemUTC()).examine().leaves().map(Diagnosis::text).toList();
+    return Examination.of(ring, Clock.systemUTC())
+        .diagnosis()
+        .leaves()
+        .map(Diagnosis::text)
+        .toList();
   }
 
   /** A process with a node's command line that waits for its standard input. */

@@ -3,8 +3,8 @@
  * report each problem with its remedy. They change nothing, decrypt no share and work while the
  * ring is down.
  *
- * <p>{@link RingCheck} is the entry point. It runs {@code MachineCheck}, a {@code NodeCheck} for
- * each node and {@code ServiceCheck}, and returns a tree of {@link Diagnosis}.
+ * <p>{@code internal.Examination} is the entry point. It runs {@code MachineCheck}, a {@code
+ * NodeCheck} for each node and {@code ServiceCheck}, and returns a tree of {@link Diagnosis}.
  */
 @NullMarked
 package io.countersign.deploy.doctor;

@@ -3,7 +3,6 @@ package io.countersign.deploy.doctor.internal;
 import io.countersign.deploy.config.internal.VerifiedRecords;
 import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
-import io.countersign.deploy.doctor.RingCheck;
 import io.countersign.deploy.local.RingFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -58,7 +57,7 @@ public final class BrokenRings {
   }
 
   private void soundRing() throws InterruptedException {
-    Diagnosis all = new RingCheck(new RingFolder(sound), Clock.systemUTC()).examine();
+    Diagnosis all = Examination.of(new RingFolder(sound), Clock.systemUTC()).diagnosis();
     List<String> wrong =
         all.leaves().filter(d -> d.verdict() == Verdict.WRONG).map(Diagnosis::toString).toList();
     if (!wrong.isEmpty()) {
@@ -197,7 +196,7 @@ public final class BrokenRings {
       throws IOException, InterruptedException {
     RingFolder ring = copy();
     breaking.in(ring);
-    judge(what, wanted, verdict, new RingCheck(ring, Clock.systemUTC()).examine());
+    judge(what, wanted, verdict, Examination.of(ring, Clock.systemUTC()).diagnosis());
   }
 
   /** Expects a finding with this text and verdict. */
