@@ -93,6 +93,9 @@ class ManualIT {
     }
     List<String> missing = new ArrayList<>();
     for (Path page : Links.pages(README, DOCS)) {
+      if (page.endsWith("release-notes.md")) {
+        continue; // It must name the types that a release has removed.
+      }
       String text = Links.prose(page);
       // In these two pages even a single capitalised word in a code span is a class.
       boolean mapsCode = page.endsWith("architecture.md") || page.endsWith("capabilities.md");

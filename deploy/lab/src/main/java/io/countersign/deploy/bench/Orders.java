@@ -5,7 +5,6 @@ import io.countersign.agent.Card;
 import io.countersign.agent.OwnHand;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.deploy.client.Document;
-import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.client.internal.RequestSpecs;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
@@ -27,7 +26,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -42,11 +40,9 @@ public final class Orders implements AutoCloseable {
   private static final Duration VALIDITY = Duration.ofMinutes(10);
   private static final int DOCUMENT_BYTES = 64;
 
-  private record Draft(Document document, String mode) {}
-
   private final Ring ring;
   private final Ring.KeySet key;
-  private final Function<Draft, SignedRequest> requests;
+  private final PendingRequests requests;
   private final SecureRandom random = new SecureRandom();
 
   /** The cards of one quorum for each device that has enough auto-approving cards. */
@@ -62,41 +58,6 @@ public final class Orders implements AutoCloseable {
    * @throws NotSignedException if the ring's directory has too few such cards for a signature
    */
   public Orders(RingFolder folder, Ring ring, Ring.KeySet key, PendingRequests requests) {
-    this(
-        folder,
-        ring,
-        key,
-        draft ->
-            requests.create(
-                RequestSpecs.of(
-                    draft.document(),
-                    "bench",
-                    key,
-                    KeyType.of(key).inPlaceOf(ALGORITHM),
-                    draft.mode(),
-                    VALIDITY)));
-  }
-
-  /** Like the other constructor, for programs that have the deprecated kind of requests. */
-  @SuppressWarnings("deprecation")
-  public Orders(RingFolder folder, Ring ring, Ring.KeySet key, Requests requests) {
-    this(
-        folder,
-        ring,
-        key,
-        draft ->
-            requests.fresh(
-                new Requests.Wish(
-                    draft.document(),
-                    "bench",
-                    key,
-                    KeyType.of(key).inPlaceOf(ALGORITHM),
-                    draft.mode(),
-                    VALIDITY)));
-  }
-
-  private Orders(
-      RingFolder folder, Ring ring, Ring.KeySet key, Function<Draft, SignedRequest> requests) {
     this.ring = ring;
     this.key = key;
     this.requests = requests;
@@ -140,11 +101,11 @@ public final class Orders implements AutoCloseable {
   /** Creates a request without approvals, so that the ring has to ask its agents. Thread-safe. */
   Order plain(SigningMode mode) throws IOException {
     byte[] content = content();
+    SignatureAlgorithm algorithm = KeyType.of(key).inPlaceOf(ALGORITHM);
     Document document =
-        Document.read(
-            new ByteArrayInputStream(content),
-            List.of(KeyType.of(key).inPlaceOf(ALGORITHM).hashAlgorithm()));
-    SignedRequest request = requests.apply(new Draft(document, mode.label()));
+        Document.read(new ByteArrayInputStream(content), List.of(algorithm.hashAlgorithm()));
+    SignedRequest request =
+        requests.create(RequestSpecs.of(document, "bench", key, algorithm, mode.label(), VALIDITY));
     return new Order(request, Octets.of(content), List.of());
   }
 

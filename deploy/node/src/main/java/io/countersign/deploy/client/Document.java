@@ -86,12 +86,6 @@ public record Document(long size, Map<String, Octets> digests, Optional<Octets> 
     }
   }
 
-  /** Returns the document without its content if a request of that purpose cannot enclose it. */
-  Document forPurpose(String purpose) {
-    return new Document(
-        size, digests, content.filter(bytes -> bytes.length() <= LargeContent.limit(purpose)));
-  }
-
   /** Returns the digest under the algorithm's hash function. */
   public Octets digest(SignatureAlgorithm algorithm) {
     Octets digest = digests.get(algorithm.hashAlgorithm());

@@ -1,18 +1,20 @@
-package io.countersign.deploy.client;
+package io.countersign.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -20,9 +22,11 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** I6 at the client's end: one wish is one request until its result is where it belongs. */
-@SuppressWarnings("deprecation") // Released API, which must keep working.
-class RequestsTest {
+/**
+ * I6 at the client's end: the same parameters give the same request until its result is where it
+ * belongs.
+ */
+class PendingRequestsTest {
   private static final TestRing RING = TestRing.shared(2, 2, 2, 2);
   private static final SignatureAlgorithm ALGORITHM = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
 
@@ -30,23 +34,23 @@ class RequestsTest {
 
   @Test
   void remembersARequestUntilItsResultIsDelivered() throws Exception {
-    Requests.Wish wish = wish("contract.pdf");
-    String first = requests().of(wish).id().toString();
+    PendingRequests.Spec spec = spec("contract.pdf");
+    String first = requests().of(spec).id().toString();
 
-    assertThat(requests().of(wish).id()).hasToString(first);
-    assertThat(requests().of(wish("other.pdf")).id().toString()).isNotEqualTo(first);
-    requests().ended(wish);
-    assertThat(requests().of(wish).id().toString()).isNotEqualTo(first);
+    assertThat(requests().of(spec).id()).hasToString(first);
+    assertThat(requests().of(spec("other.pdf")).id().toString()).isNotEqualTo(first);
+    requests().forget(spec);
+    assertThat(requests().of(spec).id().toString()).isNotEqualTo(first);
   }
 
   @Test
-  void givesOneRequestToAllWhoWishTheSameAtOnce() throws Exception {
-    Requests.Wish wish = wish("contract.pdf");
+  void givesOneRequestToAllWhoAskForTheSameAtOnce() throws Exception {
+    PendingRequests.Spec spec = spec("contract.pdf");
     ExecutorService callers = Executors.newFixedThreadPool(8);
     try {
       List<Future<String>> asked = new ArrayList<>();
       for (int i = 0; i < 32; i++) {
-        asked.add(callers.submit(() -> requests().of(wish).id().toString()));
+        asked.add(callers.submit(() -> requests().of(spec).id().toString()));
       }
       Set<String> ids = new HashSet<>();
       for (Future<String> one : asked) {
@@ -77,15 +81,15 @@ class RequestsTest {
             "\u00fc\u6f22.bin",
             "@notes",
             "-rf")) {
-      String printable = Requests.printable(name);
+      String printable = PendingRequests.printable(name);
       assertThat(printable).hasSizeBetween(1, 255).doesNotContain("/");
       assertThat(printable.codePoints().noneMatch(Name::isControl)).isTrue();
-      assertThat(requests().of(wish(name)).request().name()).isEqualTo(printable);
+      assertThat(requests().of(spec(name)).request().name()).isEqualTo(printable);
     }
   }
 
-  private Requests requests() {
-    return new Requests(
+  private PendingRequests requests() {
+    return new PendingRequests(
         folder.resolve("requests"),
         RING.ring(),
         TestRing.REQUESTER,
@@ -93,12 +97,17 @@ class RequestsTest {
         Clock.systemUTC());
   }
 
-  private static Requests.Wish wish(String name) throws Exception {
-    Document document =
-        Document.read(
-            new ByteArrayInputStream("Pay the bearer.".getBytes(StandardCharsets.UTF_8)),
-            List.of(ALGORITHM.hashAlgorithm()));
-    return new Requests.Wish(
-        document, name, RING.ring().key("main").orElseThrow(), ALGORITHM, "parallel");
+  private static PendingRequests.Spec spec(String name) {
+    Octets content = Octets.of("Pay the bearer.".getBytes(StandardCharsets.UTF_8));
+    return new PendingRequests.Spec(
+        name,
+        content.length(),
+        content.sha256(),
+        Optional.of(content),
+        RING.ring().key("main").orElseThrow(),
+        ALGORITHM,
+        "parallel",
+        Duration.ofDays(1),
+        "document");
   }
 }
