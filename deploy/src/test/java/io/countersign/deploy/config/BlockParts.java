@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigSyntax;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.deploy.config.internal.Section;
 import io.countersign.deploy.fuzz.Form;
 import io.countersign.deploy.fuzz.Part;
@@ -23,7 +24,7 @@ public final class BlockParts {
 
   /** Inputs are JSON, which has no includes; the entry {@code configuration} covers the syntax. */
   public static <T> Part of(
-      Path folder, String name, BiFunction<Section, Problems, T> reader, String sample) {
+      Path folder, String name, BiFunction<Section, ProblemList, T> reader, String sample) {
     String json = ConfigFactory.parseString(sample).root().render(ConfigRenderOptions.concise());
     return Part.of(
             Form.JSON,

@@ -2,6 +2,7 @@ package io.countersign.deploy.config;
 
 import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.deploy.config.internal.HoconFields;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
@@ -47,7 +48,7 @@ final class AccessFields {
   private static final List<String> OF_KEY =
       List.of("veto", "chained", "self-approval", CONSENT, "limits", UNLOCK);
 
-  private final Problems problems;
+  private final ProblemList problems;
   private final List<AccessPolicy.Person> people = new ArrayList<>();
   private final List<AccessPolicy.LocalClass> classes = new ArrayList<>();
   private final Map<String, AccessPolicy.Machine> machines = new LinkedHashMap<>();
@@ -65,12 +66,12 @@ final class AccessFields {
   private record Settings(
       Optional<Boolean> selfApproval, boolean veto, boolean chained, Optional<Boolean> consent) {}
 
-  AccessFields(Problems problems) {
+  AccessFields(ProblemList problems) {
     this.problems = problems;
   }
 
   /** Points a version 1 file that uses later settings to version 2. */
-  static void refuseIn(HoconFields file, List<HoconFields> keys, Problems problems) {
+  static void refuseIn(HoconFields file, List<HoconFields> keys, ProblemList problems) {
     Stream.concat(
             OF_FILE.stream().filter(file::has),
             OF_KEY.stream().filter(name -> keys.stream().anyMatch(key -> key.has(name))))

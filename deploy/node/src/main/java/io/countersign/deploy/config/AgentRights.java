@@ -1,5 +1,6 @@
 package io.countersign.deploy.config;
 
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.evidence.Name;
@@ -26,7 +27,7 @@ final class AgentRights {
   }
 
   /** Returns the agents, each with the keys that they may approve for. */
-  List<Plan.Agent> of(List<Plan.Agent> agents, List<PlanKey> keys, Problems problems) {
+  List<Plan.Agent> of(List<Plan.Agent> agents, List<PlanKey> keys, ProblemList problems) {
     if (named.isEmpty()) {
       return Plan.ofOneOwner(agents, keys);
     }

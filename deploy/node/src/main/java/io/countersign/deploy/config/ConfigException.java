@@ -16,10 +16,6 @@ public final class ConfigException extends RuntimeException {
   /** Used only within the process that failed to start; never serialized. */
   private final transient @Nullable NodeConfig erased;
 
-  ConfigException(String what, List<String> problems, boolean permissionsOnly, boolean timeOnly) {
-    this(what, problems, permissionsOnly, timeOnly, null);
-  }
-
   /**
    * @param erased the parsed configuration, if the device is erased
    */
@@ -43,6 +39,22 @@ public final class ConfigException extends RuntimeException {
     this.problems = List.of(problem);
     this.permissionsOnly = false;
     this.timeOnly = false;
+  }
+
+  /** Returns the exception that lists the problems under a heading. */
+  static ConfigException of(String heading, ProblemList problems) {
+    return new ConfigException(
+        heading, problems.all(), problems.permissionsOnly(), problems.timeOnly(), null);
+  }
+
+  /**
+   * Throws if there is any problem. It is not a method of {@link ProblemList}, because a device
+   * uses that class and must not refer to {@link NodeConfig}.
+   */
+  public static void throwIfAny(String heading, ProblemList problems) {
+    if (!problems.isEmpty()) {
+      throw of(heading, problems);
+    }
   }
 
   /** Returns one sentence for each problem. */

@@ -3,6 +3,7 @@ package io.countersign.deploy.config;
 import io.countersign.deploy.config.internal.BindReader;
 import io.countersign.deploy.config.internal.HoconFields;
 import io.countersign.deploy.config.internal.Origin;
+import io.countersign.deploy.config.internal.ProblemList;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +12,7 @@ import java.util.Optional;
 final class ConsoleReader {
   private ConsoleReader() {}
 
-  static NodeConfig.Console read(HoconFields fields, BindReader local, Problems problems) {
+  static NodeConfig.Console read(HoconFields fields, BindReader local, ProblemList problems) {
     URI url = url("console.url", fields.text("url"), problems);
     Endpoint listen = local.of("console", fields.endpoint("listen"));
     List<ClientConfig.Coordinator> api = coordinators(fields, problems);
@@ -21,7 +22,7 @@ final class ConsoleReader {
     return console;
   }
 
-  static List<ClientConfig.Coordinator> coordinators(HoconFields fields, Problems problems) {
+  static List<ClientConfig.Coordinator> coordinators(HoconFields fields, ProblemList problems) {
     return fields.oneOrMore("api").stream()
         .map(one -> NodeConfigReader.coordinator(one, problems))
         .toList();
@@ -33,7 +34,7 @@ final class ConsoleReader {
         : Optional.empty();
   }
 
-  static URI url(String setting, String text, Problems problems) {
+  static URI url(String setting, String text, ProblemList problems) {
     try {
       return Origin.https(text);
     } catch (IllegalArgumentException e) {
@@ -44,7 +45,7 @@ final class ConsoleReader {
     }
   }
 
-  static void checkFiles(String server, NodeConfig.PemFiles files, Problems problems) {
+  static void checkFiles(String server, NodeConfig.PemFiles files, ProblemList problems) {
     problems.trusted("certificate of the " + server, files.certificate());
     problems.secret("TLS key of the " + server, files.key());
   }

@@ -4,6 +4,7 @@ import io.countersign.coordinator.Scheduling;
 import io.countersign.coordinator.shared.Database;
 import io.countersign.deploy.config.NodeConfig.CoordinatorPart;
 import io.countersign.deploy.config.internal.HoconFields;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.internal.text.AddressSecrets;
 import java.net.InetAddress;
@@ -23,7 +24,7 @@ final class CoordinatorReader {
 
   private CoordinatorReader() {}
 
-  static CoordinatorPart part(HoconFields fields, Problems problems) {
+  static CoordinatorPart part(HoconFields fields, ProblemList problems) {
     CoordinatorPart part =
         new CoordinatorPart(
             fields.endpoint("api"),
@@ -54,7 +55,7 @@ final class CoordinatorReader {
     return Map.copyOf(apis);
   }
 
-  private static Set<InetAddress> proxies(HoconFields fields, Problems problems) {
+  private static Set<InetAddress> proxies(HoconFields fields, ProblemList problems) {
     Set<InetAddress> proxies = new HashSet<>();
     for (String text : fields.has("proxies") ? fields.texts("proxies") : List.<String>of()) {
       literal(text)
@@ -82,7 +83,7 @@ final class CoordinatorReader {
   }
 
   static Optional<NodeConfig.DatabasePart> database(
-      String block, HoconFields part, Problems problems) {
+      String block, HoconFields part, ProblemList problems) {
     if (!part.has("database")) {
       return Optional.empty();
     }
@@ -99,7 +100,7 @@ final class CoordinatorReader {
     return Optional.of(database);
   }
 
-  private static Scheduling scheduling(HoconFields fields, Problems problems) {
+  private static Scheduling scheduling(HoconFields fields, ProblemList problems) {
     Map<String, Integer> priorities = new HashMap<>();
     Map<String, Duration> deadlines = new HashMap<>();
     if (fields.has("keys")) {

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.countersign.deploy.config.internal.Hocon;
 import io.countersign.deploy.config.internal.HoconFields;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
@@ -36,7 +37,7 @@ public final class FurtherKeysReader {
   private static final int LATEST_VERSION = 2;
 
   private final Ring ring;
-  private final Problems problems = new Problems();
+  private final ProblemList problems = new ProblemList();
 
   private FurtherKeysReader(Ring ring) {
     this.ring = ring;
@@ -60,9 +61,9 @@ public final class FurtherKeysReader {
     if (problems.trusted("file of new keys", file)) {
       config = Hocon.parseUtf8(file, problems::add);
     }
-    problems.throwIfAny(heading);
+    ConfigException.throwIfAny(heading, problems);
     HoconFields fields =
-        new HoconFields(config, "", file.toAbsolutePath().resolveSibling(""), problems.list());
+        new HoconFields(config, "", file.toAbsolutePath().resolveSibling(""), problems);
     int version = fields.number("version");
     String name = fields.text("ring");
     String lead = fields.text("lead");
@@ -118,7 +119,7 @@ public final class FurtherKeysReader {
               before)
           .forEach(problems::add);
     }
-    problems.throwIfAny(heading);
+    ConfigException.throwIfAny(heading, problems);
     Plan plan =
         new Plan(
             Plan.VERSION,
@@ -135,7 +136,7 @@ public final class FurtherKeysReader {
             before);
     if (Feature.POLICY.in(ring.formatVersion())) {
       PlanSigners.alone(plan).forEach(problems::add);
-      problems.throwIfAny(heading);
+      ConfigException.throwIfAny(heading, problems);
     }
     return plan;
   }

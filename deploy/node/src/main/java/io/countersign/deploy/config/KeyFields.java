@@ -1,6 +1,7 @@
 package io.countersign.deploy.config;
 
 import io.countersign.deploy.config.internal.HoconFields;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.evidence.Name;
@@ -21,14 +22,14 @@ final class KeyFields {
 
   private final int version;
   private final List<String> devices;
-  private final Problems problems;
+  private final ProblemList problems;
   private final AgentRights rights = new AgentRights();
 
   /**
    * @param version the file's format version
    * @param devices the default share holders, for a key that lists none
    */
-  KeyFields(int version, List<String> devices, Problems problems) {
+  KeyFields(int version, List<String> devices, ProblemList problems) {
     this.version = version;
     this.devices = devices;
     this.problems = problems;

@@ -1,6 +1,7 @@
 package io.countersign.deploy.config;
 
 import io.countersign.deploy.config.internal.HoconFields;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.protocol.evidence.MachineRule;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +11,7 @@ final class MachineRulesReader {
   private MachineRulesReader() {}
 
   /** Reads the list {@code rules} of an object. */
-  static List<MachineRule> read(HoconFields owner, Problems problems) {
+  static List<MachineRule> read(HoconFields owner, ProblemList problems) {
     List<MachineRule> rules = new ArrayList<>();
     for (HoconFields rule : owner.objects("rules")) {
       int perHour = rule.has("per-hour") ? rule.number("per-hour") : 0;
@@ -31,7 +32,7 @@ final class MachineRulesReader {
   }
 
   /** Refuses an empty list: it reads as "none", but in a rule it would match everything. */
-  private static List<String> list(HoconFields rule, String key, Problems problems) {
+  private static List<String> list(HoconFields rule, String key, ProblemList problems) {
     if (!rule.has(key)) {
       return List.of();
     }

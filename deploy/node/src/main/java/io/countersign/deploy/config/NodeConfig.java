@@ -6,6 +6,7 @@ import io.countersign.coordinator.Scheduling;
 import io.countersign.coordinator.shared.Database;
 import io.countersign.deploy.config.internal.CommonConfig;
 import io.countersign.deploy.config.internal.DeviceConfig;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.deploy.config.internal.Section;
 import io.countersign.deploy.tls.Secrets;
 import io.countersign.device.LockOutPolicy;
@@ -188,7 +189,7 @@ public record NodeConfig(
     }
 
     /** Reads the block {@code logon}, {@code keys} or {@code audit}: see {@link Blocks#read}. */
-    public <T> T block(String name, BiFunction<Section, Problems, T> reader) {
+    public <T> T block(String name, BiFunction<Section, ProblemList, T> reader) {
       return blocks.read(name, reader);
     }
   }
@@ -200,7 +201,7 @@ public record NodeConfig(
      *
      * @throws ConfigException listing its problems, such as keys that the reader did not ask for
      */
-    <T> T read(String name, BiFunction<Section, Problems, T> reader);
+    <T> T read(String name, BiFunction<Section, ProblemList, T> reader);
   }
 
   /**

@@ -16,6 +16,7 @@ import io.countersign.deploy.config.internal.DeviceReader;
 import io.countersign.deploy.config.internal.GuardReader;
 import io.countersign.deploy.config.internal.HoconFields;
 import io.countersign.deploy.config.internal.NodeConfigs;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.deploy.config.internal.StateFile;
 import io.countersign.deploy.config.internal.VerifiedRecords;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -49,17 +50,17 @@ public final class NodeConfigReader {
    * @throws ConfigException listing all problems of the file and of the files that it names
    */
   public static NodeConfig read(Path file) {
-    Problems problems = new Problems();
+    ProblemList problems = new ProblemList();
     String heading = CommonReader.heading(file);
     NodeConfig config =
-        CommonReader.parse(file, problems.list(), fields -> read(fields, problems))
-            .orElseThrow(() -> problems.failure(heading));
+        CommonReader.parse(file, problems, fields -> read(fields, problems))
+            .orElseThrow(() -> ConfigException.of(heading, problems));
     if (config.role() == Role.DEVICE && NodeConfigs.device(config).isErased()) {
       throw new ConfigException(
           heading, List.of(DeviceReader.erased(config.node())), false, false, config);
     }
     checkFiles(config, problems);
-    problems.throwIfAny(heading);
+    ConfigException.throwIfAny(heading, problems);
     return config;
   }
 
@@ -76,27 +77,27 @@ public final class NodeConfigReader {
   record Requester(ClientConfig config, Optional<StateFile> state) {}
 
   static Requester readRequester(Path file) {
-    Problems problems = new Problems();
+    ProblemList problems = new ProblemList();
     String heading = "Requests cannot be made with " + file;
     Requester requester =
-        CommonReader.parse(file, problems.list(), fields -> client(fields, problems))
-            .orElseThrow(() -> problems.failure(heading));
+        CommonReader.parse(file, problems, fields -> client(fields, problems))
+            .orElseThrow(() -> ConfigException.of(heading, problems));
     ClientConfig read = requester.config();
     problems.trusted("ring record", read.recordFile());
     problems.secret("identity key", read.identity());
     problems.secret("TLS key", read.tls().keystore());
     problems.secret("passphrase of the TLS key", read.tls().passphraseFile());
-    problems.throwIfAny(heading);
+    ConfigException.throwIfAny(heading, problems);
     return requester;
   }
 
-  private static Requester client(HoconFields fields, Problems problems) {
-    CommonReader.version(fields, problems.list());
-    String ring = CommonReader.name(fields, "ring", problems.list());
-    String requester = CommonReader.name(fields, "requester", problems.list());
+  private static Requester client(HoconFields fields, ProblemList problems) {
+    CommonReader.version(fields, problems);
+    String ring = CommonReader.name(fields, "ring", problems);
+    String requester = CommonReader.name(fields, "requester", problems);
     HoconFields record = fields.object("record");
     Path recordFile = record.path("file");
-    Octets pin = CommonReader.pin(record.text("sha256"), problems.list());
+    Octets pin = CommonReader.pin(record.text("sha256"), problems);
     Optional<StateFile> state =
         record.has("state")
             ? Optional.of(state(record.object("state"), problems))
@@ -113,26 +114,26 @@ public final class NodeConfigReader {
         state);
   }
 
-  private static StateFile state(HoconFields fields, Problems problems) {
+  private static StateFile state(HoconFields fields, ProblemList problems) {
     StateFile state =
         new StateFile(
             fields.path("file"),
-            CommonReader.sha256("record.state.sha256", fields.text("sha256"), problems.list()));
+            CommonReader.sha256("record.state.sha256", fields.text("sha256"), problems));
     fields.close();
     return state;
   }
 
-  static ClientConfig.Coordinator coordinator(HoconFields api, Problems problems) {
-    String name = CommonReader.name(api, "coordinator", problems.list());
+  static ClientConfig.Coordinator coordinator(HoconFields api, ProblemList problems) {
+    String name = CommonReader.name(api, "coordinator", problems);
     Endpoint endpoint = api.endpoint();
     api.close();
     return new ClientConfig.Coordinator(name, endpoint);
   }
 
-  private static NodeConfig read(HoconFields fields, Problems problems) {
+  private static NodeConfig read(HoconFields fields, ProblemList problems) {
     String word = fields.text("role");
     if (word.equals(Role.DEVICE.label())) {
-      return NodeConfigs.of(DeviceReader.read(fields, problems.list()));
+      return NodeConfigs.of(DeviceReader.read(fields, problems));
     }
     // An unknown role is reported with the role's own settings.
     Role role =
@@ -140,8 +141,8 @@ public final class NodeConfigReader {
             .filter(one -> one.label().equals(word))
             .findFirst()
             .orElse(Role.AGENTS);
-    BindReader local = new BindReader(fields, problems.list());
-    CommonConfig common = CommonReader.read(fields, role, local, problems.list());
+    BindReader local = new BindReader(fields, problems);
+    CommonConfig common = CommonReader.read(fields, role, local, problems);
     Part part = part(word, fields, local, problems);
     Optional<Endpoint> api =
         part instanceof CoordinatorPart coordinator
@@ -152,7 +153,8 @@ public final class NodeConfigReader {
     return NodeConfigs.of(common, part, api);
   }
 
-  private static Part part(String role, HoconFields fields, BindReader local, Problems problems) {
+  private static Part part(
+      String role, HoconFields fields, BindReader local, ProblemList problems) {
     return switch (role) {
       case "agents" -> {
         Optional<NodeConfig.Console> console =
@@ -164,7 +166,7 @@ public final class NodeConfigReader {
       case "coordinator" -> CoordinatorReader.part(fields.object("coordinator"), problems);
       case "message-server" -> {
         HoconFields server = fields.object("message-server");
-        Part part = new MessageServerPart(GuardReader.lockOut(server, problems.list()));
+        Part part = new MessageServerPart(GuardReader.lockOut(server, problems));
         server.close();
         yield part;
       }
@@ -179,8 +181,7 @@ public final class NodeConfigReader {
                     .toList(),
                 heartbeat.has("software")
                     ? heartbeat.texts("software").stream()
-                        .map(hash ->
-                            CommonReader.sha256("heartbeat.software", hash, problems.list()))
+                        .map(hash -> CommonReader.sha256("heartbeat.software", hash, problems))
                         .toList()
                     : List.of());
         heartbeat.close();
@@ -207,10 +208,9 @@ public final class NodeConfigReader {
     };
   }
 
-  private static NodeConfig.Target target(HoconFields fields, Problems problems) {
+  private static NodeConfig.Target target(HoconFields fields, ProblemList problems) {
     NodeConfig.Target target =
-        new NodeConfig.Target(
-            CommonReader.name(fields, "device", problems.list()), fields.endpoint());
+        new NodeConfig.Target(CommonReader.name(fields, "device", problems), fields.endpoint());
     fields.close();
     return target;
   }
@@ -231,11 +231,11 @@ public final class NodeConfigReader {
       List<HoconFields> cards,
       Optional<NodeConfig.HeldKeys> held,
       Optional<NodeConfig.Console> console,
-      Problems problems) {
+      ProblemList problems) {
     List<CardFiles> hosted = new ArrayList<>();
     List<String> people = new ArrayList<>();
     for (HoconFields fields : cards) {
-      String agent = CommonReader.name(fields, "agent", problems.list());
+      String agent = CommonReader.name(fields, "agent", problems);
       String policy = fields.oneOf("policy", "auto", List.of("auto", "refuse", AgentState.ASK));
       if (!policy.equals(AgentState.ASK)) {
         hosted.add(new CardFiles(agent, fields.path("card"), fields.path("pin-file"), policy));
@@ -253,12 +253,12 @@ public final class NodeConfigReader {
     return new AgentsPart(hosted, people, held, console);
   }
 
-  private static void checkFiles(NodeConfig config, Problems problems) {
+  private static void checkFiles(NodeConfig config, ProblemList problems) {
     if (config.part() instanceof DevicePart) {
-      DeviceReader.checkFiles(NodeConfigs.device(config), problems.list());
+      DeviceReader.checkFiles(NodeConfigs.device(config), problems);
       return;
     }
-    CommonReader.checkFiles(NodeConfigs.common(config), problems.list());
+    CommonReader.checkFiles(NodeConfigs.common(config), problems);
     if (config.part() instanceof AgentsPart agents) {
       for (CardFiles card : agents.cards()) {
         problems.secret("card of " + card.agent(), card.card());

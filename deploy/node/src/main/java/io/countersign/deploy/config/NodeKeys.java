@@ -4,6 +4,7 @@ import io.countersign.deploy.config.internal.KeyFiles;
 import io.countersign.deploy.config.internal.KeyReader;
 import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.deploy.config.internal.OwnKeys;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.deploy.config.internal.StateCache;
 import io.countersign.deploy.config.internal.VerifiedRecords;
 import io.countersign.deploy.tls.TlsKeys;
@@ -67,13 +68,13 @@ public final class NodeKeys implements AutoCloseable {
 
   /** As {@link #open(NodeConfig, Clock)}, for a diagnosis. The records' type is internal. */
   public static NodeKeys open(NodeConfig config, VerifiedRecords known, Clock clock) {
-    Problems problems = new Problems();
+    ProblemList problems = new ProblemList();
     return require(
         KeyReader.ofNode(
             NodeConfigs.common(config),
             known,
             ring -> checkShape(config, ring, problems),
-            problems.list(),
+            problems,
             clock),
         problems);
   }
@@ -147,7 +148,7 @@ public final class NodeKeys implements AutoCloseable {
   }
 
   private static NodeKeys openWith(Sources sources, KeyReader.Loader loader, Clock clock) {
-    Problems problems = new Problems();
+    ProblemList problems = new ProblemList();
     KeyFiles files =
         new KeyFiles(
             sources.ring(),
@@ -157,27 +158,27 @@ public final class NodeKeys implements AutoCloseable {
             sources.identity(),
             sources.agreement(),
             NodeConfigs.tls(sources.tls()));
-    return require(KeyReader.ofParty(files, loader, problems.list(), clock), problems);
+    return require(KeyReader.ofParty(files, loader, problems, clock), problems);
   }
 
-  private static NodeKeys require(Optional<OwnKeys> keys, Problems problems) {
-    return new NodeKeys(keys.orElseThrow(() -> problems.failure(KeyReader.HEADING)));
+  private static NodeKeys require(Optional<OwnKeys> keys, ProblemList problems) {
+    return new NodeKeys(keys.orElseThrow(() -> ConfigException.of(KeyReader.HEADING, problems)));
   }
 
   /**
    * Checks the scheduling, message server and guard settings against the configuration record, so
    * that editing {@code node.conf} cannot remove a guard.
    */
-  private static void checkShape(NodeConfig config, Ring ring, Problems problems) {
+  private static void checkShape(NodeConfig config, Ring ring, ProblemList problems) {
     if (config.part() instanceof NodeConfig.CoordinatorPart coordinator) {
       SchedulingNames.check(coordinator.scheduling(), ring, problems);
     }
     if (config.part() instanceof NodeConfig.DevicePart) {
-      KeyReader.checkDevice(NodeConfigs.device(config), ring, problems.list());
+      KeyReader.checkDevice(NodeConfigs.device(config), ring, problems);
     }
     if (config.part() instanceof NodeConfig.ServicePart service) {
       KeyReader.checkGuard(
-          NodeConfigs.common(config), ring, service.guard().isPresent(), "listen", problems.list());
+          NodeConfigs.common(config), ring, service.guard().isPresent(), "listen", problems);
     }
   }
 }

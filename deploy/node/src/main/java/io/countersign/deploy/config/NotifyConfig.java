@@ -5,6 +5,7 @@ import io.countersign.deploy.config.internal.Hocon;
 import io.countersign.deploy.config.internal.HoconFields;
 import io.countersign.deploy.config.internal.OAuthClient;
 import io.countersign.deploy.config.internal.Origin;
+import io.countersign.deploy.config.internal.ProblemList;
 import jakarta.mail.internet.AddressException;
 import jakarta.mail.internet.InternetAddress;
 import java.net.URI;
@@ -85,15 +86,15 @@ public record NotifyConfig(
    * @throws ConfigException listing all its problems
    */
   public static NotifyConfig read(Path file) {
-    Problems problems = new Problems();
+    ProblemList problems = new ProblemList();
     String heading = file + " cannot be used";
     HoconFields fields =
         new HoconFields(
             Hocon.parse(file, problems::add),
             "",
             Objects.requireNonNull(file.toAbsolutePath().getParent()),
-            problems.list());
-    problems.throwIfAny(heading);
+            problems);
+    ConfigException.throwIfAny(heading, problems);
     if (!fields.has("webhook") && !fields.has("mail") && CHATS.stream().noneMatch(fields::has)) {
       problems.add(
           "it has none of mail, slack, mattermost, teams and webhook: add one, or delete the file");
@@ -101,7 +102,7 @@ public record NotifyConfig(
     NotifyConfig config =
         new NotifyConfig(
             fields.has("webhook")
-                ? GuardReader.webhookUrl("webhook", fields.text("webhook"), problems.list())
+                ? GuardReader.webhookUrl("webhook", fields.text("webhook"), problems)
                 : Optional.empty(),
             fields.has("mail")
                 ? Optional.of(mail(fields.object("mail"), problems))
@@ -110,22 +111,22 @@ public record NotifyConfig(
             fields.has("consoles") ? consoles(fields.object("consoles"), problems) : Map.of(),
             fields.flag("reminders", true));
     fields.close();
-    problems.throwIfAny(heading);
+    ConfigException.throwIfAny(heading, problems);
     return config;
   }
 
-  private static Map<String, URI> chats(HoconFields fields, Problems problems) {
+  private static Map<String, URI> chats(HoconFields fields, ProblemList problems) {
     Map<String, URI> chats = new TreeMap<>();
     for (String chat : CHATS) {
       if (fields.has(chat)) {
-        GuardReader.webhookUrl(chat, fields.text(chat), problems.list())
+        GuardReader.webhookUrl(chat, fields.text(chat), problems)
             .ifPresent(url -> chats.put(chat, url));
       }
     }
     return chats;
   }
 
-  private static Map<String, URI> consoles(HoconFields fields, Problems problems) {
+  private static Map<String, URI> consoles(HoconFields fields, ProblemList problems) {
     Map<String, URI> consoles = new TreeMap<>();
     for (String name : fields.names()) {
       String text = fields.text(name);
@@ -140,7 +141,7 @@ public record NotifyConfig(
     return consoles;
   }
 
-  private static Mail mail(HoconFields fields, Problems problems) {
+  private static Mail mail(HoconFields fields, ProblemList problems) {
     Endpoint server = fields.endpoint("server");
     String security = fields.oneOf("security", "starttls", List.of("starttls", "tls", "none"));
     Optional<Login> login = Optional.empty();
@@ -162,7 +163,7 @@ public record NotifyConfig(
     return new Mail(server, security, login, from, to);
   }
 
-  private static Login login(HoconFields mail, Problems problems) {
+  private static Login login(HoconFields mail, ProblemList problems) {
     if (!mail.has("oauth")) {
       return new Login(mail.text("user"), mail.path("password-file"));
     }
@@ -180,13 +181,13 @@ public record NotifyConfig(
         new Login(
             mail.text("user"),
             oauth.path("client-secret-file"),
-            GuardReader.webhookUrl("mail.oauth.token-url", url, problems.list())
+            GuardReader.webhookUrl("mail.oauth.token-url", url, problems)
                 .map(tokenUrl -> new OAuthClient(tokenUrl, id, scope)));
     oauth.close();
     return login;
   }
 
-  private static String address(String setting, String text, Problems problems) {
+  private static String address(String setting, String text, ProblemList problems) {
     if (!isAddress(text)) {
       problems.add(setting + " must be one mail address in quotes, such as \"ada@example.org\"");
     }

@@ -5,6 +5,7 @@ import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
 import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.deploy.config.internal.Hocon;
 import io.countersign.deploy.config.internal.HoconFields;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.deploy.config.internal.Site;
 import io.countersign.protocol.ceremony.Plan;
@@ -51,7 +52,7 @@ public final class RingFileReader {
   private static final Duration DISARM = Duration.ofSeconds(15);
   private static final String NEVER = "never";
 
-  private final Problems problems = new Problems();
+  private final ProblemList problems = new ProblemList();
   private final AccessFields policy = new AccessFields(problems);
   private final List<Plan.Seat> seats = new ArrayList<>();
   private final List<Plan.Agent> agents = new ArrayList<>();
@@ -76,9 +77,9 @@ public final class RingFileReader {
     if (problems.trusted("ring file", file)) {
       config = Hocon.parseUtf8(file, problems::add);
     }
-    problems.throwIfAny(heading);
+    ConfigException.throwIfAny(heading, problems);
     HoconFields fields =
-        new HoconFields(config, "", file.toAbsolutePath().resolveSibling(""), problems.list());
+        new HoconFields(config, "", file.toAbsolutePath().resolveSibling(""), problems);
     int version = fields.number("version");
     if (version < 1 || version > LATEST_VERSION) {
       problems.add(
@@ -109,7 +110,7 @@ public final class RingFileReader {
         fields.has("manufacturers")
             ? fields.objects("manufacturers").stream().map(this::manufacturer).toList()
             : List.of();
-    Optional<SetupBlock> setup = SetupBlock.read(fields, problems.list());
+    Optional<SetupBlock> setup = SetupBlock.read(fields, problems);
     fields.close();
     List<Plan.Agent> entitled = policy.limited(keyFields.entitled(agents, keys), keys);
     PlanAccess access =
@@ -123,9 +124,7 @@ public final class RingFileReader {
                 + RecommendedRing.VERSION.ringFile()
                 + "' at the top of the file");
       } else if (problems.isEmpty()) {
-        setup
-            .get()
-            .check(access.policy(), seats.stream().map(Plan.Seat::name).toList(), problems.list());
+        setup.get().check(access.policy(), seats.stream().map(Plan.Seat::name).toList(), problems);
       }
       access = access.asRecommended();
     }
@@ -154,11 +153,11 @@ public final class RingFileReader {
               RingBefore.NONE)
           .forEach(problems::add);
     }
-    problems.throwIfAny(heading);
+    ConfigException.throwIfAny(heading, problems);
     Plan plan =
         new Plan(planVersion, ring, whole, from, to, lead, seats, entitled, keys, guard, makers);
     plan.obstacles().forEach(problems::add);
-    problems.throwIfAny(heading);
+    ConfigException.throwIfAny(heading, problems);
     return plan;
   }
 

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.countersign.deploy.config.internal.Hocon;
 import io.countersign.deploy.config.internal.HoconFields;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.protocol.evidence.MachineRule;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,22 +22,22 @@ public final class RulesFile {
    */
   public static List<MachineRule> read(Path file) {
     String heading = "The rules in " + file + " cannot be used";
-    Problems problems = new Problems();
+    ProblemList problems = new ProblemList();
     Config config =
         problems.readable("file of rules", file)
             ? Hocon.parse(file, problems::add)
             : ConfigFactory.empty();
-    problems.throwIfAny(heading);
+    ConfigException.throwIfAny(heading, problems);
     HoconFields fields =
-        new HoconFields(config, "", file.toAbsolutePath().resolveSibling(""), problems.list());
+        new HoconFields(config, "", file.toAbsolutePath().resolveSibling(""), problems);
     int version = fields.number("version");
     if (version != VERSION) {
       problems.add("version is " + version + ", and this program reads version " + VERSION);
-      problems.throwIfAny(heading);
+      ConfigException.throwIfAny(heading, problems);
     }
     List<MachineRule> rules = MachineRulesReader.read(fields, problems);
     fields.close();
-    problems.throwIfAny(heading);
+    ConfigException.throwIfAny(heading, problems);
     return rules;
   }
 }

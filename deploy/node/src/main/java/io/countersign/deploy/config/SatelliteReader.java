@@ -1,6 +1,7 @@
 package io.countersign.deploy.config;
 
 import io.countersign.deploy.config.internal.HoconFields;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.guard.SatelliteOperators;
 import java.util.List;
@@ -10,7 +11,7 @@ final class SatelliteReader {
   private SatelliteReader() {}
 
   /** Reads the operators who may switch devices off and on. */
-  static NodeConfig.SatellitePart part(HoconFields fields, Problems problems) {
+  static NodeConfig.SatellitePart part(HoconFields fields, ProblemList problems) {
     List<String> names = fields.texts("operators");
     int needed = fields.has("operators-needed") ? fields.number("operators-needed") : 1;
     fields.close();

@@ -1,6 +1,7 @@
 package io.countersign.deploy.config;
 
 import io.countersign.coordinator.Scheduling;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.TreeSet;
 final class SchedulingNames {
   private SchedulingNames() {}
 
-  static void check(Scheduling scheduling, Ring ring, Problems problems) {
+  static void check(Scheduling scheduling, Ring ring, ProblemList problems) {
     Set<String> keys = new TreeSet<>(scheduling.priorities().keySet());
     keys.addAll(scheduling.voteDeadlines().keySet());
     List<String> known = ring.keys().stream().map(Ring.KeySet::name).sorted().toList();

@@ -3,6 +3,7 @@ package io.countersign.deploy.config;
 import io.countersign.deploy.config.NodeConfig.ServicePart;
 import io.countersign.deploy.config.internal.BindReader;
 import io.countersign.deploy.config.internal.HoconFields;
+import io.countersign.deploy.config.internal.ProblemList;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,7 +13,7 @@ final class ServiceReader {
 
   private ServiceReader() {}
 
-  static ServicePart read(HoconFields fields, BindReader local, Problems problems) {
+  static ServicePart read(HoconFields fields, BindReader local, ProblemList problems) {
     ServicePart part =
         new ServicePart(
             fields.path("folder"),
@@ -36,7 +37,7 @@ final class ServiceReader {
     return listen;
   }
 
-  static void checkFiles(ServicePart part, Problems problems) {
+  static void checkFiles(ServicePart part, ProblemList problems) {
     problems.writableFolder("service directory", part.folder());
     part.tls().ifPresent(files -> ConsoleReader.checkFiles("service", files, problems));
     part.database().ifPresent(one -> problems.secret("database password", one.passwordFile()));

@@ -1,6 +1,7 @@
 package io.countersign.deploy.config;
 
 import io.countersign.deploy.config.internal.HoconFields;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.deploy.config.internal.Site;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
@@ -30,7 +31,7 @@ final class SiteFields {
   private SiteFields() {}
 
   /** Returns the valid sites. The first has the coordinator, unless the file places any itself. */
-  static List<Site> read(HoconFields file, Problems problems) {
+  static List<Site> read(HoconFields file, ProblemList problems) {
     List<HoconFields> entries = file.oneOrMore("sites");
     boolean placed =
         file.has("coordinators")
@@ -39,7 +40,7 @@ final class SiteFields {
     List<Site> sites = new ArrayList<>();
     Set<String> names = new HashSet<>();
     for (HoconFields entry : entries) {
-      int before = problems.list().count();
+      int before = problems.count();
       String name = entry.text("name");
       List<String> hosts = entry.texts("hosts");
       Optional<Integer> port =
@@ -47,13 +48,13 @@ final class SiteFields {
       boolean coordinator = entry.flag("coordinator", !placed);
       placed |= coordinator;
       boolean approvers = entry.flag("approvers", false);
-      if (problems.list().count() == before) {
+      if (problems.count() == before) {
         Site.problems(name, hosts, port, approvers).forEach(problems::add);
         if (!names.add(name)) {
           problems.add("site " + Name.printable(name) + " is listed twice: rename one");
         }
       }
-      if (problems.list().count() == before) {
+      if (problems.count() == before) {
         sites.add(new Site(name, hosts, port, coordinator, approvers));
       }
       entry.close();

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.countersign.deploy.config.internal.Hocon;
 import io.countersign.deploy.config.internal.HoconFields;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.protocol.evidence.internal.NameRule;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,14 +35,14 @@ public record ValidatorFile(
    */
   public static ValidatorFile read(Path file) {
     String heading = "The settings in " + file + " cannot be used";
-    Problems problems = new Problems();
+    ProblemList problems = new ProblemList();
     Config config =
         problems.readable("file of the validator", file)
             ? Hocon.parse(file, problems::add)
             : ConfigFactory.empty();
-    problems.throwIfAny(heading);
+    ConfigException.throwIfAny(heading, problems);
     HoconFields fields =
-        new HoconFields(config, "", file.toAbsolutePath().resolveSibling(""), problems.list());
+        new HoconFields(config, "", file.toAbsolutePath().resolveSibling(""), problems);
     if (fields.number("version") != VERSION) {
       problems.add("this program reads only version " + VERSION);
     }
@@ -58,12 +59,12 @@ public record ValidatorFile(
     int httpPort = port(fields, "http-port", 80, problems);
     int tlsPort = port(fields, "tls-port", TLS_PORT, problems);
     fields.close();
-    problems.throwIfAny(heading);
+    ConfigException.throwIfAny(heading, problems);
     return new ValidatorFile(
         List.copyOf(networks), resolver.map(Endpoint::parse), httpPort, tlsPort);
   }
 
-  private static int port(HoconFields fields, String name, int standard, Problems problems) {
+  private static int port(HoconFields fields, String name, int standard, ProblemList problems) {
     int port = fields.has(name) ? fields.number(name) : standard;
     if (port < 1 || port > 65535) {
       problems.add(name + " must be 1 to 65535");

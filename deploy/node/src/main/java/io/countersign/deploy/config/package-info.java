@@ -7,7 +7,7 @@
  *   <li>{@link NodeKeys} loads a party's keys and checks them against the configuration records in
  *       its {@link RecordFolder}.
  *   <li>{@link RingFileReader} and {@link FurtherKeysReader} read ceremony plans.
- *   <li>{@code HoconFields} parses values strictly; {@link Problems} collects errors and checks
+ *   <li>{@code HoconFields} parses values strictly; {@code ProblemList} collects errors and checks
  *       file permissions.
  * </ul>
  */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import io.countersign.deploy.config.internal.BindReader;
 import io.countersign.deploy.config.internal.HoconFields;
+import io.countersign.deploy.config.internal.ProblemList;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
@@ -22,12 +23,12 @@ class ConsoleReaderTest {
       """;
 
   private static NodeConfig.Console read(String text) {
-    Problems problems = new Problems();
+    ProblemList problems = new ProblemList();
     HoconFields node =
-        new HoconFields(ConfigFactory.parseString(text), "", Path.of("/node"), problems.list());
+        new HoconFields(ConfigFactory.parseString(text), "", Path.of("/node"), problems);
     NodeConfig.Console console =
-        ConsoleReader.read(node.object("console"), new BindReader(node, problems.list()), problems);
-    problems.throwIfAny("test");
+        ConsoleReader.read(node.object("console"), new BindReader(node, problems), problems);
+    ConfigException.throwIfAny("test", problems);
     return console;
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.countersign.deploy.config.internal.HoconFields;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.protocol.ceremony.PlanKey;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,13 +47,12 @@ class KeyFieldsTest {
   }
 
   private static PlanKey read(int version, String text) {
-    Problems problems = new Problems();
+    ProblemList problems = new ProblemList();
     String key = "name = ca, bits = 2048, threshold = 2, quorum = 2, " + text;
     PlanKey read =
         new KeyFields(version, List.of("amber", "basalt"), problems)
-            .read(
-                new HoconFields(ConfigFactory.parseString(key), "", Path.of("."), problems.list()));
-    problems.throwIfAny("No key");
+            .read(new HoconFields(ConfigFactory.parseString(key), "", Path.of("."), problems));
+    ConfigException.throwIfAny("No key", problems);
     return read;
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.countersign.coordinator.Scheduling;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.protocol.testing.TestRing;
 import java.time.Duration;
 import java.util.Map;
@@ -17,7 +18,7 @@ class SchedulingNamesTest {
 
   @Test
   void namesKeysAndDevicesThatTheRingDoesNotHave() {
-    Problems problems = new Problems();
+    ProblemList problems = new ProblemList();
 
     SchedulingNames.check(
         new Scheduling(
@@ -28,7 +29,8 @@ class SchedulingNamesTest {
         problems);
 
     ConfigException found =
-        catchThrowableOfType(ConfigException.class, () -> problems.throwIfAny("It cannot start"));
+        catchThrowableOfType(
+            ConfigException.class, () -> ConfigException.throwIfAny("It cannot start", problems));
     assertThat(found.problems())
         .satisfiesExactly(
             one -> assertThat(one).startsWith("coordinator.keys.mian: ").contains("[main, "),
@@ -40,11 +42,12 @@ class SchedulingNamesTest {
 
   @Test
   void takesThoseThatItHas() {
-    Problems problems = new Problems();
+    ProblemList problems = new ProblemList();
 
     SchedulingNames.check(
         new Scheduling(Map.of("main", 1), Map.of(), Set.of("device-3")), RING.ring(), problems);
 
-    assertThatCode(() -> problems.throwIfAny("It cannot start")).doesNotThrowAnyException();
+    assertThatCode(() -> ConfigException.throwIfAny("It cannot start", problems))
+        .doesNotThrowAnyException();
   }
 }

@@ -5,10 +5,11 @@ import static io.countersign.admin.internal.Mistakes.mistake;
 import com.typesafe.config.ConfigUtil;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.changes.party.JoinRequest;
+import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfigReader;
-import io.countersign.deploy.config.Problems;
 import io.countersign.deploy.config.internal.Origin;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.deploy.console.internal.ConsoleListener;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.web.internal.PemIdentity;
@@ -70,10 +71,10 @@ public record ConsoleSettings(
   }
 
   private static void checkFiles(Path certificate, Path key) {
-    Problems problems = new Problems();
+    ProblemList problems = new ProblemList();
     problems.trusted("certificate", certificate);
     problems.secret("key", key);
-    problems.throwIfAny("The console cannot use these files");
+    ConfigException.throwIfAny("The console cannot use these files", problems);
     try {
       PemIdentity.read(certificate, key);
     } catch (IOException e) {

@@ -5,10 +5,11 @@ import static io.countersign.admin.internal.Mistakes.require;
 import com.typesafe.config.ConfigUtil;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
+import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.PassphraseSource;
-import io.countersign.deploy.config.Problems;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.deploy.guard.Destruction;
 import io.countersign.deploy.tls.Secrets;
 import io.countersign.deploy.tls.TlsException;
@@ -145,9 +146,9 @@ public record PassphraseMove(
   }
 
   private static void requirePrivate(String what, Path file) {
-    Problems problems = new Problems();
+    ProblemList problems = new ProblemList();
     problems.secret(what, file);
-    problems.throwIfAny("the device would not start");
+    ConfigException.throwIfAny("the device would not start", problems);
   }
 
   private static void requireSame(byte[] passphrase, byte[] stored, String place) {

@@ -1,6 +1,6 @@
 package io.countersign.service.internal.audit;
 
-import io.countersign.deploy.config.Problems;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.deploy.config.internal.Section;
 import io.countersign.deploy.web.internal.PemIdentity;
 import io.countersign.service.internal.policy.DualControl;
@@ -22,7 +22,7 @@ public final class AuditSettings {
     this.collector = collector;
   }
 
-  public static AuditSettings read(Section audit, Problems problems) {
+  public static AuditSettings read(Section audit, ProblemList problems) {
     if (!audit.has("syslog")) {
       return LOCAL;
     }

@@ -1,6 +1,6 @@
 package io.countersign.service.internal.keys;
 
-import io.countersign.deploy.config.Problems;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.deploy.config.internal.Section;
 import io.countersign.protocol.internal.text.Printable;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ public record KeySettings(
       new KeySettings(1000, Duration.ofSeconds(1), true, List.of(), false);
 
   /** Reads the block, which may be empty. The caller closes it. */
-  public static KeySettings read(Section block, Problems problems) {
+  public static KeySettings read(Section block, ProblemList problems) {
     int cacheSize = block.has("cache-size") ? block.number("cache-size") : DEFAULT.cacheSize;
     if (cacheSize < 1 || cacheSize > 100_000) {
       problems.add("service.keys.cache-size must be between 1 and 100000");
@@ -60,7 +60,7 @@ public record KeySettings(
         cacheSize, refresh, builtIn, List.copyOf(engines), block.flag("move-store", false));
   }
 
-  private static EngineSettings engine(String name, Section entry, Problems problems) {
+  private static EngineSettings engine(String name, Section entry, ProblemList problems) {
     if (entry.oneOf("kind", "pkcs11", List.of("pkcs11", "software")).equals("software")) {
       Path keyFile = entry.path("key-file");
       problems.secret("key file of engine " + name, keyFile);

@@ -4,7 +4,7 @@ import com.unboundid.ldap.sdk.Attribute;
 import com.unboundid.ldap.sdk.DN;
 import com.unboundid.ldap.sdk.LDAPException;
 import com.unboundid.ldap.sdk.LDAPURL;
-import io.countersign.deploy.config.Problems;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.deploy.config.internal.Section;
 import io.countersign.service.internal.policy.DualControl;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ record LdapSettings(
 
   record Account(DN dn, Path passwordFile) {}
 
-  static LdapSettings read(Section ldap, Problems problems) {
+  static LdapSettings read(Section ldap, ProblemList problems) {
     boolean startTls = ldap.flag("start-tls", true);
     List<LDAPURL> urls = new ArrayList<>();
     for (String text : ldap.texts("urls")) {
@@ -74,7 +74,7 @@ record LdapSettings(
         account.map(one -> one.dn().toString()).orElse(""));
   }
 
-  private static Optional<LDAPURL> url(String text, boolean startTls, Problems problems) {
+  private static Optional<LDAPURL> url(String text, boolean startTls, ProblemList problems) {
     try {
       LDAPURL url = new LDAPURL(text);
       if (url.hostProvided() && !url.baseDNProvided() && !url.getScheme().equals("ldapi")) {
@@ -94,7 +94,7 @@ record LdapSettings(
     return Optional.empty();
   }
 
-  private static DN dn(Section ldap, String key, Problems problems) {
+  private static DN dn(Section ldap, String key, ProblemList problems) {
     try {
       return new DN(ldap.text(key));
     } catch (LDAPException e) {

@@ -1,6 +1,6 @@
 package io.countersign.service.internal.logon;
 
-import io.countersign.deploy.config.Problems;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.deploy.config.internal.Section;
 import io.countersign.deploy.web.internal.PemIdentity;
 import io.countersign.protocol.internal.text.Causes;
@@ -23,7 +23,7 @@ public final class LogonConfig {
   private final Map<String, String> entries = new TreeMap<>();
   private final Optional<CertificateModule> certificates;
 
-  private LogonConfig(Section logon, Problems problems) {
+  private LogonConfig(Section logon, ProblemList problems) {
     usersFile = block(logon, "local", problems, LogonConfig::local);
 
     block(logon, "ldap", problems, LdapSettings::read)
@@ -40,7 +40,7 @@ public final class LogonConfig {
     certificates.ifPresent(module -> entries.put("cert", module.entry()));
   }
 
-  public static LogonConfig read(Section logon, Problems problems) {
+  public static LogonConfig read(Section logon, ProblemList problems) {
     return new LogonConfig(logon, problems);
   }
 
@@ -63,7 +63,7 @@ public final class LogonConfig {
   }
 
   private static <T> Optional<T> block(
-      Section logon, String key, Problems problems, BiFunction<Section, Problems, T> reader) {
+      Section logon, String key, ProblemList problems, BiFunction<Section, ProblemList, T> reader) {
     if (!logon.has(key)) {
       return Optional.empty();
     }
@@ -73,7 +73,7 @@ public final class LogonConfig {
     return Optional.of(settings);
   }
 
-  private static Path local(Section local, Problems problems) {
+  private static Path local(Section local, ProblemList problems) {
     Path file = local.path("users-file");
     if (Files.exists(file)) {
       problems.secret("users-file", file);
@@ -81,7 +81,7 @@ public final class LogonConfig {
     return file;
   }
 
-  private static CertificateModule cert(Section cert, Problems problems) {
+  private static CertificateModule cert(Section cert, ProblemList problems) {
     Optional<Path> crls = Optional.empty();
     if (!cert.has("crl-file")) {
       problems.add(
@@ -94,7 +94,7 @@ public final class LogonConfig {
     return new CertificateModule(authorities(cert, problems), crls);
   }
 
-  static List<X509Certificate> authorities(Section block, Problems problems) {
+  static List<X509Certificate> authorities(Section block, ProblemList problems) {
     Path file = block.path("ca-file");
     try {
       return problems.trusted("ca-file", file) ? PemIdentity.certificates(file) : List.of();
@@ -104,7 +104,7 @@ public final class LogonConfig {
     }
   }
 
-  static Path secret(Section block, String key, Problems problems) {
+  static Path secret(Section block, String key, ProblemList problems) {
     Path file = block.path(key);
     problems.secret(key, file);
     return file;

@@ -1,7 +1,7 @@
 package io.countersign.service.internal.logon;
 
 import io.countersign.deploy.config.Endpoint;
-import io.countersign.deploy.config.Problems;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.deploy.config.internal.Section;
 import io.countersign.service.internal.policy.DualControl;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ import java.util.List;
  */
 record RadiusSettings(
     List<Endpoint> servers, Path secretFile, String nasIdentifier, Duration timeout, int attempts) {
-  static RadiusSettings read(Section radius, Problems problems) {
+  static RadiusSettings read(Section radius, ProblemList problems) {
     List<Endpoint> servers = new ArrayList<>();
     for (String text : radius.texts("servers")) {
       try {

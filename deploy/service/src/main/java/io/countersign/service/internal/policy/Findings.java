@@ -1,6 +1,7 @@
 package io.countersign.service.internal.policy;
 
-import io.countersign.deploy.config.Problems;
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.config.internal.ProblemList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -23,7 +24,7 @@ final class Findings {
   }
 
   void throwIfAny(String origin) {
-    Problems problems = new Problems();
+    ProblemList problems = new ProblemList();
     found.stream()
         .sorted(Comparator.comparingInt(Finding::line))
         .limit(MOST_SHOWN)
@@ -31,6 +32,6 @@ final class Findings {
     if (found.size() > MOST_SHOWN) {
       problems.add("and " + (found.size() - MOST_SHOWN) + " more");
     }
-    problems.throwIfAny(origin);
+    ConfigException.throwIfAny(origin, problems);
   }
 }

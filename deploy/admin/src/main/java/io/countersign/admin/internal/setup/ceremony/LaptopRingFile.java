@@ -3,7 +3,8 @@ package io.countersign.admin.internal.setup.ceremony;
 import com.typesafe.config.ConfigUtil;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
-import io.countersign.deploy.config.Problems;
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.internal.Laptop;
@@ -62,7 +63,7 @@ public record LaptopRingFile(String ring, List<Path> holders, Key primary, Optio
   }
 
   private String text(RingFileDraft draft) throws IOException {
-    Problems problems = new Problems();
+    ProblemList problems = new ProblemList();
     RingFileDraft.checkName(ring, problems);
     if (holders.size() < FEWEST_HOLDERS || holders.size() > MOST_HOLDERS) {
       problems.add(
@@ -77,7 +78,7 @@ public record LaptopRingFile(String ring, List<Path> holders, Key primary, Optio
                 .formatted(person.name(), Laptop.LONGEST_HOLDER));
       }
     }
-    problems.throwIfAny(RingFileDraft.HEADING);
+    ConfigException.throwIfAny(RingFileDraft.HEADING, problems);
 
     List<Laptop> laptops = people.stream().map(person -> Laptop.of(person.name())).toList();
     return """

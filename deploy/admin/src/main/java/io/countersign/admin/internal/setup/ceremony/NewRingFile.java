@@ -4,8 +4,8 @@ import com.typesafe.config.ConfigUtil;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.deploy.ceremony.internal.ReleaseKeys;
 import io.countersign.deploy.config.ConfigException;
-import io.countersign.deploy.config.Problems;
 import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.deploy.config.internal.Site;
 import io.countersign.protocol.ceremony.Plan;
@@ -65,7 +65,7 @@ public record NewRingFile(
   }
 
   private String text(RingFileDraft draft) throws IOException {
-    Problems problems = new Problems();
+    ProblemList problems = new ProblemList();
     List<String> siteLines = siteLines(problems);
     List<String> peopleLines = peopleLines(draft, problems);
     RingFileDraft.checkName(ring, problems);
@@ -76,7 +76,7 @@ public record NewRingFile(
     if ((coordinators != 1 && coordinators != 3) || coordinators > Math.max(1, sites.size())) {
       problems.add("a ring has one coordinator, or three at three sites, not " + coordinators);
     }
-    problems.throwIfAny(RingFileDraft.HEADING);
+    ConfigException.throwIfAny(RingFileDraft.HEADING, problems);
     return """
     # Review this file together before the ceremony. All settings are in docs/setup/ceremony.md.
     version = %d
@@ -133,7 +133,7 @@ public record NewRingFile(
             .formatted(RingFileDraft.word(EnrolmentFile.read(people.get(0)).name()));
   }
 
-  private List<String> siteLines(Problems problems) {
+  private List<String> siteLines(ProblemList problems) {
     if (sites.size() < 2) {
       problems.add("give at least two sites, or three to survive a loss, as --site NAME=HOST");
     }
@@ -164,7 +164,7 @@ public record NewRingFile(
             site.approvers() ? ", approvers = true" : "");
   }
 
-  private List<String> peopleLines(RingFileDraft draft, Problems problems) throws IOException {
+  private List<String> peopleLines(RingFileDraft draft, ProblemList problems) throws IOException {
     if (people.size() < 2) {
       problems.add("give the enrolments of at least two people, as --people ada.enrol,ben.enrol");
     }

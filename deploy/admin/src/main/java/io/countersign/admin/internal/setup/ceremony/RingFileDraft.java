@@ -4,8 +4,8 @@ import com.typesafe.config.ConfigUtil;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.config.ConfigException;
-import io.countersign.deploy.config.Problems;
 import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
@@ -72,7 +72,7 @@ record RingFileDraft(Path folder, boolean relative) {
   }
 
   /** Reads the enrolment requests, and adds a problem for each that cannot be used. */
-  List<Person> people(List<Path> enrolments, Problems problems) throws IOException {
+  List<Person> people(List<Path> enrolments, ProblemList problems) throws IOException {
     List<Person> people = new ArrayList<>();
     for (Path file : enrolments) {
       if (Files.exists(file) && !Files.isRegularFile(file)) {
@@ -92,7 +92,7 @@ record RingFileDraft(Path folder, boolean relative) {
   }
 
   /** Adds a problem if the text cannot be the name of a ring or a key. */
-  static void checkName(String name, Problems problems) {
+  static void checkName(String name, ProblemList problems) {
     if (!Name.isValid(name)) {
       problems.add("'" + Name.printable(name) + "' is no name: use 1 to 32 of a-z, 0-9 and '-'");
     }
