@@ -1,5 +1,6 @@
 package io.countersign.deploy.config;
 
+import io.countersign.deploy.config.internal.KeyFiles;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +19,7 @@ public record ClientConfig(
     Octets recordPin,
     List<Coordinator> coordinators,
     Path identity,
-    NodeConfig.TlsFiles tls,
+    KeyFiles.Tls tls,
     Path folder) {
   public ClientConfig {
     coordinators = List.copyOf(coordinators);

@@ -6,11 +6,11 @@ import io.countersign.coordinator.Scheduling;
 import io.countersign.coordinator.shared.Database;
 import io.countersign.deploy.config.internal.CommonConfig;
 import io.countersign.deploy.config.internal.DeviceConfig;
+import io.countersign.deploy.config.internal.KeyFiles;
 import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.deploy.config.internal.Section;
 import io.countersign.deploy.tls.Secrets;
 import io.countersign.device.LockOutPolicy;
-import io.countersign.device.ThreatRule;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.guard.Beat;
 import io.countersign.protocol.guard.SatelliteOperators;
@@ -54,7 +54,7 @@ public record NodeConfig(
     Endpoint listen,
     Path identity,
     Path agreement,
-    TlsFiles tls,
+    KeyFiles.Tls tls,
     Path log,
     Part part,
     Bind bind,
@@ -68,7 +68,7 @@ public record NodeConfig(
       Endpoint listen,
       Path identity,
       Path agreement,
-      TlsFiles tls,
+      KeyFiles.Tls tls,
       Path log,
       Part part,
       Bind bind) {
@@ -96,7 +96,7 @@ public record NodeConfig(
       Endpoint listen,
       Path identity,
       Path agreement,
-      TlsFiles tls,
+      KeyFiles.Tls tls,
       Path log,
       Part part) {
     this(
@@ -115,7 +115,7 @@ public record NodeConfig(
 
   /**
    * The local addresses of a node's sockets. Behind NAT, a port mapping or a load balancer they
-   * differ from the announced ones. A guard's is {@link GuardPart#listen}.
+   * differ from the announced ones. A guard's is {@link DeviceConfig.Guard#listen}.
    *
    * @param listen the cluster port, the message server link, or the UDP port of a heartbeat source
    *     or satellite
@@ -150,9 +150,6 @@ public record NodeConfig(
   public boolean isBehindMessageServer() {
     return part instanceof DevicePart device && device.split();
   }
-
-  /** A PKCS#12 file and the file of its passphrase. */
-  public record TlsFiles(Path keystore, Path passphraseFile) {}
 
   /** The role-specific settings. */
   public sealed interface Part
@@ -221,7 +218,7 @@ public record NodeConfig(
       String engine,
       boolean split,
       LockOutPolicy lockOut,
-      Optional<GuardPart> guard)
+      Optional<DeviceConfig.Guard> guard)
       implements Part {
     /** Creates the settings of a device whose passphrase is in a file. */
     public DevicePart(
@@ -230,7 +227,7 @@ public record NodeConfig(
         String engine,
         boolean split,
         LockOutPolicy lockOut,
-        Optional<GuardPart> guard) {
+        Optional<DeviceConfig.Guard> guard) {
       this(shares, PassphraseSource.ofFile(passphraseFile), engine, split, lockOut, guard);
     }
 
@@ -238,25 +235,6 @@ public record NodeConfig(
     public Path passphraseFile() {
       return passphrase.plainFile().orElse(Path.of(""));
     }
-  }
-
-  /**
-   * The local settings of a device's guard. The required heartbeat sources and the silence limits
-   * are in the configuration record.
-   *
-   * @param listen UDP address for heartbeats
-   * @param folder directory of the guard's persistent state (its mark)
-   * @param threats rules that act when an event occurs too often
-   * @param webhook the URL to which alarms are posted, if any
-   */
-  public record GuardPart(
-      Endpoint listen, Path folder, List<ThreatRule> threats, Optional<URI> webhook) {
-    public GuardPart {
-      threats = List.copyOf(threats);
-    }
-
-    /** Name of the file in the guard's directory that marks the device as erased. */
-    public static final String ERASED = DeviceConfig.Guard.ERASED;
   }
 
   /**

@@ -8,13 +8,13 @@ import io.countersign.deploy.config.NodeConfig.DevicePart;
 import io.countersign.deploy.config.NodeConfig.HeartbeatPart;
 import io.countersign.deploy.config.NodeConfig.MessageServerPart;
 import io.countersign.deploy.config.NodeConfig.Part;
-import io.countersign.deploy.config.NodeConfig.TlsFiles;
 import io.countersign.deploy.config.internal.BindReader;
 import io.countersign.deploy.config.internal.CommonConfig;
 import io.countersign.deploy.config.internal.CommonReader;
 import io.countersign.deploy.config.internal.DeviceReader;
 import io.countersign.deploy.config.internal.GuardReader;
 import io.countersign.deploy.config.internal.HoconFields;
+import io.countersign.deploy.config.internal.KeyFiles;
 import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.deploy.config.internal.StateFile;
@@ -106,7 +106,7 @@ public final class NodeConfigReader {
     List<ClientConfig.Coordinator> coordinators =
         fields.oneOrMore("api").stream().map(api -> coordinator(api, problems)).toList();
     Path identity = fields.path("identity");
-    TlsFiles tls = NodeConfigs.tls(CommonReader.tls(fields));
+    KeyFiles.Tls tls = CommonReader.tls(fields);
     fields.close();
     return new Requester(
         new ClientConfig(

@@ -43,7 +43,7 @@ public final class NodeKeys implements AutoCloseable {
       Octets recordPin,
       Path identity,
       @Nullable Path agreement,
-      NodeConfig.TlsFiles tls) {
+      KeyFiles.Tls tls) {
     /** Returns the sources in a node's configuration. */
     public static Sources of(NodeConfig config) {
       return new Sources(
@@ -157,7 +157,7 @@ public final class NodeKeys implements AutoCloseable {
             sources.recordPin(),
             sources.identity(),
             sources.agreement(),
-            NodeConfigs.tls(sources.tls()));
+            sources.tls());
     return require(KeyReader.ofParty(files, loader, problems, clock), problems);
   }
 

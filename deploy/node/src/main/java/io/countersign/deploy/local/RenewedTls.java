@@ -1,7 +1,7 @@
 package io.countersign.deploy.local;
 
-import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.internal.KeyFiles;
 import io.countersign.deploy.local.internal.PartyKeys;
 import io.countersign.deploy.tls.Secrets;
 import io.countersign.deploy.tls.SelfSigned;
@@ -49,13 +49,13 @@ public final class RenewedTls {
    * @throws IllegalArgumentException if the validity is less than a second
    */
   public static X509Certificate make(
-      NodeConfig.TlsFiles files, String name, Instant now, Duration validity) throws IOException {
+      KeyFiles.Tls files, String name, Instant now, Duration validity) throws IOException {
     return make(files, name, now, validity, Optional.empty());
   }
 
   /**
-   * Like {@link #make(NodeConfig.TlsFiles, String, Instant, Duration)}, but the certificate also
-   * proves, with the party's identity key, that the party holds the new key.
+   * Like {@link #make(KeyFiles.Tls, String, Instant, Duration)}, but the certificate also proves,
+   * with the party's identity key, that the party holds the new key.
    */
   public static X509Certificate make(NodeKeys.Sources party, Instant now, Duration validity)
       throws IOException {
@@ -65,7 +65,7 @@ public final class RenewedTls {
   }
 
   private static X509Certificate make(
-      NodeConfig.TlsFiles files,
+      KeyFiles.Tls files,
       String name,
       Instant now,
       Duration validity,
@@ -93,7 +93,7 @@ public final class RenewedTls {
   }
 
   /** Returns the host names and IP addresses in the party's first certificate. */
-  private static List<String> hosts(NodeConfig.TlsFiles files) {
+  private static List<String> hosts(KeyFiles.Tls files) {
     X509Certificate first =
         TlsIdentity.read(files.keystore(), files.passphraseFile()).certificate();
     try {

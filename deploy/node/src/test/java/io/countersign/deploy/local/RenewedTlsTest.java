@@ -2,7 +2,7 @@ package io.countersign.deploy.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.internal.KeyFiles;
 import io.countersign.deploy.local.internal.PartyKeys;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -21,8 +21,7 @@ class RenewedTlsTest {
     Duration day = Duration.ofDays(1);
     List<String> hosts = List.of("127.0.0.1", "[::1]", "sign.example.org");
     PartyKeys.create("coordinator", hosts, keys, now, day, new SecureRandom());
-    NodeConfig.TlsFiles files =
-        new NodeConfig.TlsFiles(keys.resolve("tls.p12"), keys.resolve("tls.passphrase"));
+    KeyFiles.Tls files = new KeyFiles.Tls(keys.resolve("tls.p12"), keys.resolve("tls.passphrase"));
 
     X509Certificate next = RenewedTls.make(files, "coordinator", now, day);
 

@@ -8,6 +8,7 @@ import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.internal.DeviceConfig;
 import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.deploy.guard.BootClock;
 import io.countersign.deploy.guard.MarkFile;
@@ -93,7 +94,7 @@ class GuardPartsIT {
   }
 
   private static NodeConfig with(
-      NodeConfig config, NodeConfig.DevicePart device, Optional<NodeConfig.GuardPart> guard) {
+      NodeConfig config, NodeConfig.DevicePart device, Optional<DeviceConfig.Guard> guard) {
     return new NodeConfig(
         config.ring(),
         config.node(),

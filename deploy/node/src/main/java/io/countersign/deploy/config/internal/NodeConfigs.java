@@ -21,7 +21,7 @@ public final class NodeConfigs {
         config.recordPin(),
         config.identity(),
         config.agreement(),
-        tls(config.tls()),
+        config.tls(),
         config.log(),
         config.retention(),
         config.listen(),
@@ -38,11 +38,7 @@ public final class NodeConfigs {
         device.passphrase(),
         device.engine(),
         device.lockOut(),
-        device
-            .guard()
-            .map(guard ->
-                new DeviceConfig.Guard(
-                    guard.listen(), guard.folder(), guard.threats(), guard.webhook())));
+        device.guard());
   }
 
   public static NodeConfig of(DeviceConfig device) {
@@ -53,11 +49,7 @@ public final class NodeConfigs {
             device.engine(),
             device.common().isBehindMessageServer(),
             device.lockOut(),
-            device
-                .guard()
-                .map(guard ->
-                    new NodeConfig.GuardPart(
-                        guard.listen(), guard.folder(), guard.threats(), guard.webhook())));
+            device.guard());
     return of(device.common(), part, Optional.empty());
   }
 
@@ -73,18 +65,10 @@ public final class NodeConfigs {
         common.listen(),
         common.identity(),
         common.agreement(),
-        tls(common.tls()),
+        common.tls(),
         common.log(),
         part,
         new NodeConfig.Bind(common.bind(), api),
         common.retention());
-  }
-
-  public static KeyFiles.Tls tls(NodeConfig.TlsFiles files) {
-    return new KeyFiles.Tls(files.keystore(), files.passphraseFile());
-  }
-
-  public static NodeConfig.TlsFiles tls(KeyFiles.Tls files) {
-    return new NodeConfig.TlsFiles(files.keystore(), files.passphraseFile());
   }
 }

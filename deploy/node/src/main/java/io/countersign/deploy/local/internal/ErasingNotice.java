@@ -3,6 +3,7 @@ package io.countersign.deploy.local.internal;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.internal.DeviceConfig;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.device.ThreatRule;
 import io.countersign.protocol.evidence.GuardPolicy;
@@ -97,7 +98,7 @@ public final class ErasingNotice {
 
   private static List<ThreatRule> rules(NodeConfig config) {
     return config.part() instanceof NodeConfig.DevicePart device
-        ? device.guard().map(NodeConfig.GuardPart::threats).orElse(List.of())
+        ? device.guard().map(DeviceConfig.Guard::threats).orElse(List.of())
         : List.of();
   }
 }

@@ -6,6 +6,7 @@ import io.countersign.admin.internal.backup.format.Archive;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.internal.KeyFiles;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.IdentitySigner;
@@ -137,7 +138,7 @@ public final class NodeContentCheck implements Archive.Visitor {
    * Checks that the configured key store opens, and that it or a renewed one beside it has a TLS
    * key that the record pins.
    */
-  private void requireTls(Ring.Party party, NodeConfig.TlsFiles tls, Path directory)
+  private void requireTls(Ring.Party party, KeyFiles.Tls tls, Path directory)
       throws IOException, GeneralSecurityException {
     char[] passphrase =
         new String(content(directory, tls.passphraseFile()), StandardCharsets.UTF_8)

@@ -4,6 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.internal.DeviceConfig;
 import io.countersign.protocol.internal.text.AddressSecrets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ public final class RestoredSettings {
       device.guard().ifPresent(guard -> requireInside(guard.folder()));
       device
           .guard()
-          .flatMap(NodeConfig.GuardPart::webhook)
+          .flatMap(DeviceConfig.Guard::webhook)
           .ifPresent(url -> outside.add("posts alarms to " + AddressSecrets.origin(url)));
     } else if (node.part() instanceof NodeConfig.CoordinatorPart coordinator) {
       requireInside(coordinator.journal());

@@ -5,6 +5,7 @@ import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.internal.DeviceConfig;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.Ports;
 import io.countersign.protocol.evidence.Ring;
@@ -77,7 +78,7 @@ public final class LocalAddresses {
       return Stream.of(coordinator.api());
     }
     if (part instanceof NodeConfig.DevicePart device) {
-      return device.guard().map(NodeConfig.GuardPart::listen).stream();
+      return device.guard().map(DeviceConfig.Guard::listen).stream();
     }
     if (part instanceof NodeConfig.AgentsPart agents) {
       return Stream.concat(

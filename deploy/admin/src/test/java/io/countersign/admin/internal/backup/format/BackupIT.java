@@ -15,6 +15,8 @@ import io.countersign.agent.ApproverCard;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.PassphraseSource;
+import io.countersign.deploy.config.internal.DeviceConfig;
+import io.countersign.deploy.config.internal.KeyFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.device.LockOutPolicy;
 import io.countersign.protocol.evidence.Custody;
@@ -500,13 +502,13 @@ class BackupIT {
                 new Endpoint("127.0.0.1", 1),
                 in,
                 in,
-                new NodeConfig.TlsFiles(in, in),
+                new KeyFiles.Tls(in, in),
                 in,
                 part),
             DEVICE);
   }
 
-  private List<String> settings(Path shares, String token, Optional<NodeConfig.GuardPart> guard) {
+  private List<String> settings(Path shares, String token, Optional<DeviceConfig.Guard> guard) {
     return settings(
         new NodeConfig.DevicePart(
             shares,
@@ -530,7 +532,7 @@ class BackupIT {
                 folder,
                 "",
                 Optional.of(
-                    new NodeConfig.GuardPart(
+                    new DeviceConfig.Guard(
                         new Endpoint("127.0.0.1", 1), folder, List.of(), Optional.of(hook)))))
         .singleElement()
         .asString()
