@@ -178,7 +178,7 @@ public final class AgentNode {
 
   /**
    * Creates a node that validates ACME challenges. The validator's type is internal, so this method
-   * carries no compatibility promise.
+   * is not part of the supported API.
    */
   public static Behavior<SealedEnvelope> create(
       AgentSetup setup, List<HostedAgent> additional, Validator validator) {
@@ -187,7 +187,7 @@ public final class AgentNode {
 
   /**
    * Creates a node that also reports the keys that it keeps for people, and compares requests with
-   * its site's builds. It carries no compatibility promise.
+   * its site's builds. It is not part of the supported API.
    *
    * @param kept further entries of its status; must not block
    */

@@ -90,7 +90,7 @@ public final class OwnHand {
 
   /**
    * Returns a hand that decides in the name of a principal or role. The types are internal, so this
-   * method carries no compatibility promise.
+   * method is not part of the supported API.
    *
    * @param acting the content of {@code via}, which the caller has verified
    * @param card the principal's held key, or for a plain delegation the delegate's card
@@ -258,7 +258,7 @@ public final class OwnHand {
 
   /**
    * Proves the card's keys in a rehearsal, which approves nothing. The types are internal, so this
-   * method carries no compatibility promise.
+   * method is not part of the supported API.
    */
   public Answer rehearse(Question question) {
     return CardAnswers.rehearse(ring, card(), question);

@@ -86,10 +86,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     return create(setup, ApprovalListener.NONE);
   }
 
-  /**
-   * Creates a coordinator that also reports the requests that wait for people. The listener's type
-   * is internal, so this method carries no compatibility promise.
-   */
+  /** Creates a coordinator that also reports the requests that wait for people. */
   public static Behavior<CoordinatorCommand> create(
       CoordinatorSetup setup, ApprovalListener listener) {
     return Behaviors.<Message>setup(context ->

@@ -5,11 +5,10 @@
  *
  * <p>This package holds the public types and the guardian actor; start at {@link
  * io.countersign.coordinator.Coordinator}. {@code http} is the API, and {@code journal} and {@code
- * shared} are the embedded and PostgreSQL journals. The {@code internal} packages carry no
- * compatibility promise, and each uses only those listed before it: {@code support}, {@code
- * health}, {@code event}, {@code combine}, {@code request} (the state machine, with its transition
- * table in {@code RequestCore}), {@code status}, {@code token}, {@code notice}, {@code node} and
- * {@code entity}.
+ * shared} are the embedded and PostgreSQL journals. Each {@code internal} package uses only those
+ * listed before it: {@code support}, {@code health}, {@code event}, {@code combine}, {@code
+ * request} (the state machine, with its transition table in {@code RequestCore}), {@code status},
+ * {@code token}, {@code notice}, {@code node} and {@code entity}.
  */
 @NullMarked
 package io.countersign.coordinator;

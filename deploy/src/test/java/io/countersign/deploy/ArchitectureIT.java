@@ -312,9 +312,8 @@ class ArchitectureIT {
             wire guard reshare.internal internal.policy internal.pause
             internal.node offline ceremony.internal ceremony
             """);
-    // Released types, such as Ring and Plan, call these packages and are their arguments. They
-    // cannot move down, and a class that moved up to them and stayed public would be released too.
-    List<String> inCircleWithReleasedParent =
+    // Types such as Ring and Plan call these packages, and are their arguments.
+    List<String> inCircleWithParent =
         words(
             """
             evidence.internal evidence.internal.access evidence.internal.change
@@ -338,7 +337,7 @@ class ArchitectureIT {
     }
     assertThat(upward)
         .containsExactlyInAnyOrderElementsOf(
-            inCircleWithReleasedParent.stream()
+            inCircleWithParent.stream()
                 .map(name -> name + " -> " + name.substring(0, name.indexOf('.')))
                 .toList());
   }

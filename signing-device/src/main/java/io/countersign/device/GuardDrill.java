@@ -30,8 +30,7 @@ import java.util.stream.Stream;
  *
  * <p>Secrets: the shares, in the guard's vault. Thread-safe.
  *
- * <p>Only the lab uses it. It stays here because it is released API, and uses shares through
- * package-private access.
+ * <p>Only the lab uses it. It stays here because it uses shares through package-private access.
  */
 public final class GuardDrill {
   private static final Octets NOTHING = Octets.of(new byte[32]);

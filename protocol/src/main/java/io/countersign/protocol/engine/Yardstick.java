@@ -9,7 +9,7 @@ import java.util.Random;
  * native memory. No use of a share can cost less. The operands are random and protect nothing. Not
  * thread-safe.
  *
- * <p>Only the lab uses it. It stays in this module because it is released API.
+ * <p>Only the lab uses it.
  */
 public final class Yardstick implements AutoCloseable {
   private final Bignum base;

@@ -17,9 +17,8 @@
  *   <li>Encoding: {@link Jws} and {@link Json}.
  * </ul>
  *
- * <p>The public types here are released and cannot move. The package-private ones, such as {@code
- * RingView} and the {@code ...Rules}, are their implementation. The other classes that they need
- * are in {@code evidence.internal}, by subject.
+ * <p>The package-private types, such as {@code RingView} and the {@code ...Rules}, implement the
+ * public ones. The other classes that they need are in {@code evidence.internal}, by subject.
  *
  * <p>Each object is a compact JWS with an explicit {@code typ} and version. Signed bytes are kept
  * as they are and never re-serialized for verification. Unknown header parameters, unknown or

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * share are random numbers that protect nothing, but the arithmetic is the same as with a real key.
  * The methods return nothing, so that no unverified proof can escape. Not thread-safe.
  *
- * <p>Only the lab uses it. It stays in this module because it is released API.
+ * <p>Only the lab uses it.
  */
 public final class ShareSteps implements AutoCloseable {
   private static final Threshold BOTH = new Threshold(2, 2);

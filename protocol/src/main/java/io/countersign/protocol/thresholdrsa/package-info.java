@@ -23,11 +23,11 @@
  *       {@link Enc}. Engines implement {@link SecretArithmetic} and {@link SecretInteger}.
  * </ul>
  *
- * <p>FROST's public arithmetic is in {@code protocol.internal.ed25519}. Five of its classes must
- * stay here. {@link FrostNonces}, {@link FrostContribution} and {@link FrostCombiner} are released,
- * and the first two handle secret scalars. {@code FrostResharing} handles sub-shares through
- * package-private access. {@code FrostRecords} and the released {@link PublicRecord} call each
- * other, and it shares the package-private {@code RecordCheck} with RSA.
+ * <p>FROST's public arithmetic is in {@code protocol.internal.ed25519}. Five of its classes are
+ * here. {@link FrostNonces} and {@link FrostContribution} handle secret scalars, and {@link
+ * FrostCombiner} combines the results. {@code FrostResharing} handles sub-shares through
+ * package-private access. {@code FrostRecords} and {@link PublicRecord} call each other, and it
+ * shares the package-private {@code RecordCheck} with RSA.
  *
  * <p>Of these types, the supported API has only {@link Octets}, {@link SignatureAlgorithm} and
  * {@link EncodedMessage}.

@@ -1,6 +1,6 @@
 /**
- * Implementation packages of the signing device. They carry no compatibility promise, and none can
- * reach the vault. Each uses only those listed before it:
+ * Implementation packages of the signing device. None can reach the vault. Each uses only those
+ * listed before it:
  *
  * <ol>
  *   <li>{@code refusal}: the exception that a failed check throws

@@ -7,8 +7,8 @@
  * <ol>
  *   <li>This package has the terms that all parts share. A {@link Finding} names one {@link
  *       FindingCause}, and its cure is a list of {@link Step}s. {@link Signs} and {@link Oversight}
- *       are reports of the coordinator; they are here because released methods of {@code ApiClient}
- *       return them.
+ *       are reports of the coordinator; they are here because supported methods of {@code
+ *       ApiClient} return them.
  *   <li>{@code facts} has the input, and what follows from it, such as which shares are usable.
  *   <li>{@code cures} builds the steps that findings advise, and orders them in one plan.
  *   <li>{@code findings} has the rules, with one class for each subject.

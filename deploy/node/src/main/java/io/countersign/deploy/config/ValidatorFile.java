@@ -12,8 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The file beside an approvers' node's {@code node.conf} that lets it validate ACME challenges. Its
- * types are internal, so it carries no compatibility promise as a Java type.
+ * The file beside an approvers' node's {@code node.conf} that lets it validate ACME challenges.
  *
  * @param networks the only ones that it connects to for http-01 and tls-alpn-01
  */

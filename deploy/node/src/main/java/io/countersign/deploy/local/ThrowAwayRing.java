@@ -51,7 +51,7 @@ import java.util.stream.Stream;
  *
  * <p>Secrets: the ring's disposable keys, until {@link #close}.
  *
- * <p>Only the lab uses it. It stays in this module because it is released API.
+ * <p>Only the lab uses it.
  */
 public final class ThrowAwayRing implements AutoCloseable {
   /** Modulus length of its key: the minimum that nodes accept. */

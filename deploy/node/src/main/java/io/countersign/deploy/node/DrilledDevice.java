@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * a {@link GuardDrill} instead of the signing actor and joins no cluster. Secrets: the device's
  * keys and, while armed, its shares.
  *
- * <p>Only the lab uses it. It stays in this module because it is released API.
+ * <p>Only the lab uses it.
  */
 public final class DrilledDevice implements AutoCloseable {
   private final NodeKeys keys;

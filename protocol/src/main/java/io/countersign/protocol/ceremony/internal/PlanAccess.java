@@ -17,10 +17,9 @@ import org.jspecify.annotations.Nullable;
  * What a plan of version 2 adds to one of version 1: the access policy of the new ring, and the
  * ceremony's temporary administrator.
  *
- * <p>The components of {@link Plan} are fixed by the compatibility promise. In memory a plan
- * therefore carries these terms as JSON after the random digits of its nonce, so that copies and
- * comparisons of a plan include them. Only this class knows that. In a file they are a field of
- * their own ({@link PlanV2}).
+ * <p>{@link Plan} has no component for them. In memory a plan carries these terms as JSON after the
+ * random digits of its nonce, so that copies and comparisons of a plan include them. Only this
+ * class knows that. In a file they are a field of their own ({@link PlanV2}).
  *
  * @param policy becomes that of record 0. It has the enrolments of the plan's people
  * @param administrator compact JWS of the enrolment whose card signs the temporary certificates;

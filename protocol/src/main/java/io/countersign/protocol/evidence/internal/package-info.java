@@ -1,6 +1,6 @@
 /**
- * Signatures of released types name {@link Use}, {@link NameRule} and {@link ConsentVotes}, so
- * these cannot move. Everything else is in a subpackage for its subject.
+ * The signatures of public types in {@code evidence} name {@link Use}, {@link NameRule} and {@link
+ * ConsentVotes}. Everything else is in a subpackage for its subject.
  */
 @NullMarked
 package io.countersign.protocol.evidence.internal;

@@ -13,8 +13,7 @@
  * </ul>
  *
  * <p>A node announces its own log head with {@link io.countersign.protocol.wire.HeadSpeaker} and
- * applies configuration records with {@link io.countersign.protocol.wire.RecordTaker}. This package
- * carries no compatibility promise.
+ * applies configuration records with {@link io.countersign.protocol.wire.RecordTaker}.
  */
 @NullMarked
 package io.countersign.protocol.internal.node;
