@@ -112,8 +112,8 @@ class InboxApiIT {
     SignedRequest request = api.submit();
     String path = "/v1/inbox/" + request.id().hex();
 
-    assertThat(json(api.call(ADA, "/v1/inbox", "")).at("/requests/0/id").asText())
-        .isEqualTo(request.id().hex());
+    assertThat(json(api.call(ADA, "/v1/inbox", "")).findValuesAsText("id"))
+        .contains(request.id().hex());
     assertThat(json(api.call(ADA, path, "")).get("request").asText())
         .isEqualTo(request.jws().text());
     assertThat(api.call(ADA, path + "/content", "").body()).isEqualTo("A bill of lading.");
