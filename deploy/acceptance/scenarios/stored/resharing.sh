@@ -34,7 +34,8 @@ stop_load
 # The replacement signs, and early evidence still verifies.
 stop_nodes dolomite
 signs --evidence
-for signed in "$file" "$work/early"; do must cs verify "$signed" "$signed.sig" --evidence "$signed.evidence" --require key=main; done
+must cs verify "$file" "$file.sig" --evidence "$file.evidence" --require key=main
+must cs verify "$work"/early{,.sig} --evidence "$work/early.evidence" --require key=further
 cs key public main | cmp - "$public_key"
 must cs audit verify "$nodes/../removed/basalt" --witness "$nodes/coordinator"
 # With the lost amber's share it could sign in the last epoch, so the next step's revocations need its confirmation.
