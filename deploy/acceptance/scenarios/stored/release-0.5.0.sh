@@ -13,7 +13,7 @@ for folder in "${folders[@]}"; do
   read -ra words <"$folder/command"
   copy=${words[1]}
   [[ $folder != *-batch ]] || copy=dist
-  must at bo approve "$(cat "$folder/id")" --document "$copy" --yes
+  must at bo approve "$(cat "$folder/id")" --document "$copy" --signed-text Widget --yes
   if [[ $folder == *minisign ]]; then
     # The second request is this build's.
     soon 4 'people 0 of 2' cs "${words[@]}" --wait 1
