@@ -16,6 +16,6 @@ sed -n '/BEGIN/,/END/p' said >chain.pem
 must cmp chain.pem <(cat issuing.pem parent.pem)
 approvers='bo cy' approved ca crl --key issuing -o next.crl
 says 2 'certificate revoked' openssl verify -crl_check -CAfile chain.pem -CRLfile next.crl leaf.pem
-says 0 '^monitor ' cs member token list
+says 0 '^token monitor ' cs member token list
 lacks said former
 stop_ring
