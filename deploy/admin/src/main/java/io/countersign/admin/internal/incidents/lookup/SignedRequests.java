@@ -50,7 +50,10 @@ public record SignedRequests(
     return new SignedRequests(ring, inbox::history, inbox::evidence, listener);
   }
 
-  /** Returns the latest matches. An empty key or text is no filter. */
+  /**
+   * Returns the latest matches. An empty key or text is no filter. A key that the caller may not
+   * see has none, since it comes from the ring and cannot be mistyped.
+   */
   List<HistoryEntry> find(String key, String text, Predicate<HistoryEntry> matches, int most)
       throws InterruptedException {
     return inState(RequestView.SIGNED, key, text, matches, most);
@@ -62,18 +65,24 @@ public record SignedRequests(
       throws InterruptedException {
     HistoryQuery query = new HistoryQuery(Map.of("key", key, "state", state, "text", text));
     List<HistoryEntry> found = new ArrayList<>();
-    String _ =
-        new RequestSearch(query, Long.MAX_VALUE, "", listener)
-            .run(
-                history,
-                page -> {
-                  page.stream()
-                      .filter(one -> Hex.spells(one.id(), ID_BYTES))
-                      .filter(matches)
-                      .limit(most - found.size())
-                      .forEach(found::add);
-                  return found.size() < most;
-                });
+    try {
+      String _ =
+          new RequestSearch(query, Long.MAX_VALUE, "", listener)
+              .run(
+                  history,
+                  page -> {
+                    page.stream()
+                        .filter(one -> Hex.spells(one.id(), ID_BYTES))
+                        .filter(matches)
+                        .limit(most - found.size())
+                        .forEach(found::add);
+                    return found.size() < most;
+                  });
+    } catch (AdminException e) {
+      if (key.isEmpty() || e.reason() != Reason.LOCAL) {
+        throw e;
+      }
+    }
     return found;
   }
 

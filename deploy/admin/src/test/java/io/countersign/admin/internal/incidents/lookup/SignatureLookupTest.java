@@ -82,6 +82,23 @@ class SignatureLookupTest {
             "entry", entry.getBytes(StandardCharsets.UTF_8), HistoryEntry.class));
   }
 
+  @Test
+  void aKeyThatTheCardMayNotSeeIsStillNamed() throws Exception {
+    Octets signature = sign(PKCS1);
+    logged.clear();
+    gaps.add("a card cannot ask the devices");
+    requests =
+        new SignedRequests(
+            RING.ring(),
+            (_, _, _) -> {
+              throw ApiException.of(new ClientException("bad-request", 400, "not for this card"));
+            },
+            this::evidenceOf,
+            _ -> {});
+
+    assertThat(ask(signature).verdict()).isEqualTo(Verdict.UNKNOWN);
+  }
+
   private Origin ask(Octets signature, byte... document) throws Exception {
     SuspectFile file =
         SuspectFile.read(
