@@ -26,9 +26,8 @@ must cs ca init --renew --key acme --days 1h -o short.pem
 says 0 'authority acme: .*nothing is issued' cs status
 read -ra cure < <(grep -o "ca init --renew[^']*" said)
 must cs "${cure[@]}"
-# A renewal replaces the chain, which is reported. No other finding remains.
-only_chain_is_reported() { [[ $(acme_findings) =~ ^advice:[[:print:]]*chain\ was\ replaced[[:print:]]*$ ]]; }
-eventually only_chain_is_reported
+# A renewal within the ring needs no approval, so no finding remains.
+eventually acme_is_good
 # The key that takes over at the end. It is Ed25519 because that needs no primes.
 must cs key add acme2 --type ed25519 --purpose x509,crl --unlock file --yes --wait "$limit"
 must cs ca issue --key acme-root --for-key acme2 --profile intermediate --subject 'CN=Second ACME CA' -o acme2.pem

@@ -47,7 +47,7 @@ record StoredChain(CaRing ring, CaKey key) {
   void requireNeverSeen() {
     if (last().isPresent()) {
       throw new IllegalArgumentException(
-          "key %1$s has been a CA, and a new root would not cover what it has issued: run 'countersign ca import --key %1$s CHAIN' with its published chain. To start anew all the same, %2$s"
+          "key %1$s has been a CA, and a new root would not cover what it has issued: run 'countersign ca import --key %1$s CHAIN' with its published chain. To start a new CA all the same, %2$s"
               .formatted(key.name(), ring.memory().howToForget(key.publicKey())));
     }
   }
