@@ -39,7 +39,7 @@ gitlab_ci_local() {
   local tagged=()
   # It expands variables in values, where '$$' stands for '$'.
   [ -z "$tag" ] || tagged=(--variable "CI_COMMIT_TAG=${tag//$/\$\$}")
-  on_runner "$runners/node" "$ci/node_modules/.bin/gitlab-ci-local" "$@" --force-shell-executor --shell-isolation --no-artifacts-to-source --no-color "${tagged[@]}"
+  on_runner node "$ci/node_modules/.bin/gitlab-ci-local" "$@" --force-shell-executor --shell-isolation --no-artifacts-to-source --no-color "${tagged[@]}"
 }
 
 # github_branch, gitlab_branch: run all that a push to a branch starts.
