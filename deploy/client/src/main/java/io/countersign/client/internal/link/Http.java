@@ -25,22 +25,21 @@ import javax.net.ssl.SSLHandshakeException;
  */
 final class Http {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final WebClient UNJUDGED =
-      new WebClient(TIMEOUT, client -> client.sslContext(UnjudgedTls.client()));
 
   static final WebDownload FILES = new WebDownload(Http::client, TIMEOUT);
-
-  /** Loads Java's CAs only for a login. */
-  private static final class Validating {
-    static final WebClient CLIENT = new WebClient(TIMEOUT);
-  }
 
   private record Problem(String code, String detail) {}
 
   private Http() {}
 
+  /**
+   * Returns a new client, since a terminal makes only a few calls. Java's CAs load only for a
+   * login.
+   */
   private static WebClient client(WebAddress address) {
-    return address.authorization().isPresent() ? Validating.CLIENT : UNJUDGED;
+    return address.authorization().isPresent()
+        ? new WebClient(TIMEOUT)
+        : new WebClient(TIMEOUT, client -> client.sslContext(UnjudgedTls.client()));
   }
 
   /** Sends one message of a suite, and returns the answer. */
