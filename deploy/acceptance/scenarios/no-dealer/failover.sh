@@ -37,6 +37,8 @@ for node in coordinator second; do says 0 'Nothing is lost' cs node regroup "$no
 soon 0 'all on PostgreSQL (third)' role_of coordinator
 for node in coordinator third; do says 0 'Nothing is lost' cs node regroup "$node" --from coordinator; done
 eventually can_fail_over coordinator second third
+# A coordinator stands by as soon as it has its copy, and gets its vote a moment later.
+eventually json 'all(.findings[].cause; test("coordinator") and . != "coordinator-settings-differ" | not)' cs status
 pg_stop
 kill_nodes coordinator
 await_up amber basalt
