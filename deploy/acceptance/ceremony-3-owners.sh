@@ -13,16 +13,16 @@ smaller() {
   sed -e 's/bits = 3072/bits = 2048/' -e "s/127\.0\.0\.1:20[456]/127.0.0.1:$((210 + RANDOM % 100))/" "$examples/$1.conf" >"$work/$1.conf"
 }
 rehearse() {
-  expect 0 "$countersign" ceremony rehearse "$work/$1.conf" >"$work/$1.said" 2>"$work/err"
+  expect 0 "$countersign" ring ceremony rehearse "$work/$1.conf" >"$work/$1.said" 2>"$work/err"
   say "$1: $(tail -1 "$work/$1.said")"
   [ -z "$(ls -A "$work/tmp" | grep -v hsperfdata)" ] || fail "a rehearsal leaves $(ls -A "$work/tmp")"
 }
 makes() {
-  expect 0 "$countersign" ceremony run "$work/$1.conf" --accept-roster 2>"$work/err"
-  expect 0 "$countersign" ceremony verify "$COUNTERSIGN_HOME/ceremonies/$2"-*/transcript | sed 's/^/   | /'
+  expect 0 "$countersign" ring ceremony run "$work/$1.conf" --accept-roster 2>"$work/err"
+  expect 0 "$countersign" ring ceremony verify "$COUNTERSIGN_HOME/ceremonies/$2"-*/transcript | sed 's/^/   | /'
 }
 for example in ring interlocking leased; do
-  expect 0 "$countersign" ceremony plan "$examples/$example.conf" >/dev/null
+  expect 0 "$countersign" ring ceremony plan "$examples/$example.conf" >/dev/null
   smaller "$example"
 done
 

@@ -40,14 +40,14 @@ END
 chmod go-w "$work/made.conf" "$work/acme.pem"
 
 card boris "Card 4" 99
-expect 6 "$countersign" ceremony run "$work/made.conf" --made "$made" --accept-roster 2>"$work/err"
+expect 6 "$countersign" ring ceremony run "$work/made.conf" --made "$made" --accept-roster 2>"$work/err"
 grep -q "ceremony:manufacturer: office.*boris was made by no approved manufacturer.*'Card 4'" "$work/err" || fail "who and why: $(tail -3 "$work/err")"
 say "a card of another model: $(grep -o 'boris was made.*' "$work/err" | tail -1 | cut -c1-150)"
 
 card boris "Card 5" 6
-expect 0 "$countersign" ceremony run "$work/made.conf" --made "$made" --accept-roster 2>"$work/err"
+expect 0 "$countersign" ring ceremony run "$work/made.conf" --made "$made" --accept-roster 2>"$work/err"
 transcript=$(ls -t "$COUNTERSIGN_HOME"/ceremonies/made-*/transcript | head -1)
-expect 0 "$countersign" ceremony verify "$transcript" --certificates "$work/certificates" >"$work/proven"
+expect 0 "$countersign" ring ceremony verify "$transcript" --certificates "$work/certificates" >"$work/proven"
 grep 'manufacturers certify' "$work/proven" | sed 's/^/   | /'
 grep -q 'certify the cards: .*ada acme Card 5 (serial 3)' "$work/proven" || fail "the transcript: $(cat "$work/proven")"
 openssl x509 -in "$work/certificates/temporary/ada.pem" -noout -text -certopt ext_parse >"$work/temporary"

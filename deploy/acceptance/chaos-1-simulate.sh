@@ -9,7 +9,7 @@ else
 fi
 # simulate COUNT [OPTION]
 simulate() {
-  "$countersign" drill simulate --from "$seed" --seeds "$@" 2>"$work/talk" | sed 's/^/   | /' || fail "a seed broke: the command above shows it"
+  "$countersign" lab drill simulate --from "$seed" --seeds "$@" 2>"$work/talk" | sed 's/^/   | /' || fail "a seed broke: the command above shows it"
 }
 say "seed $seed"
 simulate "$machines"

@@ -34,7 +34,7 @@ drill() {
   shift
   drills=$((drills + 1))
   # shellcheck disable=SC2086
-  "$countersign" drill chaos --minutes "$minutes" --seed $((seed + drills)) --output "$work/$name" $where "$@" >"$work/said" 2>"$work/talk" || {
+  "$countersign" lab drill chaos --minutes "$minutes" --seed $((seed + drills)) --output "$work/$name" $where "$@" >"$work/said" 2>"$work/talk" || {
     tail -5 "$work/talk"
     cat "$work/said"
     fail "drill chaos with seed $((seed + drills))"
@@ -76,7 +76,7 @@ altered() {
   cp -r "$work/first" "$work/altered"
   "$1" "$work/altered"
   local got=0
-  "$countersign" drill judge "$work/altered" >"$work/said" || got=$?
+  "$countersign" lab drill judge "$work/altered" >"$work/said" || got=$?
   [ "$got" = 6 ] && grep -q "^FOUND $2" "$work/said" || fail "the judge does not find $2 ($1): exit $got, $(cat "$work/said")"
   say "altered by $1: $(grep -m1 "^FOUND $2" "$work/said" | cut -c1-110)"
 }

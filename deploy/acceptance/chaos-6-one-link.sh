@@ -8,7 +8,7 @@ if [ "$(id -u)" != 0 ] || ! command -v nft >/dev/null || ! command -v ip >/dev/n
   exit 0
 fi
 
-"$countersign" drill chaos --faults cut --lasting 110 --at-once 1 --clients 2 --minutes 2 --seed "$seed" --output "$work/out" >"$work/said" 2>"$work/talk" ||
+"$countersign" lab drill chaos --faults cut --lasting 110 --at-once 1 --clients 2 --minutes 2 --seed "$seed" --output "$work/out" >"$work/said" 2>"$work/talk" ||
   fail "drill chaos: $(cat "$work/said")"
 sed 's/^/   | /' "$work/said"
 link=$(grep -m1 '"event":"fault"' "$work/out/history.jsonl")

@@ -17,7 +17,7 @@ say "seed $seed"
 drill() {
   local got=0
   rm -rf "$work/out"
-  "$1" drill chaos --coordinators 3 --clients 3 --output "$work/out" "${@:3}" >"$work/said" 2>"$work/talk" || got=$?
+  "$1" lab drill chaos --coordinators 3 --clients 3 --output "$work/out" "${@:3}" >"$work/said" 2>"$work/talk" || got=$?
   [ "$got" = "$2" ] || fail "drill chaos exits with $got, want $2: $(tail -n 20 "$work/talk" "$work/said")"
 }
 

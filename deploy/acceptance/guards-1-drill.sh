@@ -7,7 +7,7 @@ trials=48
 minutes=8
 [ "${FULL:-}" = 1 ] && trials=1000 && minutes=60
 got=0
-"$countersign" drill heartbeat --trials "$trials" --loss-minutes "$minutes" --seed "$seed" --require-faketime --format json >"$work/drill.json" || got=$?
+"$countersign" lab drill heartbeat --trials "$trials" --loss-minutes "$minutes" --seed "$seed" --require-faketime --format json >"$work/drill.json" || got=$?
 cat "$work/drill.json"
 # The clean-up deletes what a failed drill has kept, so show it.
 [ "$got" -eq 0 ] || find "$COUNTERSIGN_HOME" \( -name drill.log -o -name host.out \) -exec tail -v -n 30 {} +

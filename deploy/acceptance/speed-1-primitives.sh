@@ -10,7 +10,7 @@ if [ "${JMH:-}" = 1 ]; then
 fi
 rounds=20
 [ "${FULL:-}" = 1 ] && rounds=200
-"$countersign" bench primitives --rounds "$rounds" >"$work/rows" || fail "exit $?"
+"$countersign" lab bench primitives --rounds "$rounds" >"$work/rows" || fail "exit $?"
 sed 's/^/   | /' "$work/rows"
 for bits in 2048 3072 4096; do
   for what in 'partial signature' proof 'verification of a proof'; do
@@ -18,7 +18,7 @@ for bits in 2048 3072 4096; do
   done
 done
 grep -Eq '^partial signature after a refresh.* target 1\.15 +(PASS|FALLS SHORT) ' "$work/rows" || fail "no row for a refreshed key"
-"$countersign" bench primitives --rounds 1 --bits 2048 --format json >"$work/json" || fail "exit $?"
+"$countersign" lab bench primitives --rounds 1 --bits 2048 --format json >"$work/json" || fail "exit $?"
 [ "$(grep -c '"verdict"' "$work/json")" -eq 3 ] || fail "three rows as JSON expected: $(cat "$work/json")"
 short=$(grep -c 'FALLS SHORT' "$work/rows" || true)
 [ "${FULL:-}" != 1 ] || [ "$short" -eq 0 ] || fail "$short rows fall short"

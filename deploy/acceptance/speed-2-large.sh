@@ -21,7 +21,7 @@ java "-Dcountersign.full=$([ "${FULL:-}" = 1 ] && echo true || echo false)" -Xmx
   for key in 'swa, purpose = admin' 'main, purpose = document'; do printf '  { name = %s, bits = 2048, threshold = 10, quorum = 2 }\n' "$key"; done
   printf ']\n'
 } >"$work/ring.conf"
-"$countersign" ceremony rehearse "$work/ring.conf" >"$work/rehearsal" 2>&1 || { tail -20 "$work/rehearsal"; fail "the ceremony of a ring of 20 ended with $?"; }
+"$countersign" ring ceremony rehearse "$work/ring.conf" >"$work/rehearsal" 2>&1 || { tail -20 "$work/rehearsal"; fail "the ceremony of a ring of 20 ended with $?"; }
 say "a ceremony made a ring of 20: $(tail -1 "$work/rehearsal")"
 head -c 1000 /dev/urandom >"$work/file"
 "$countersign" demo --devices 7 --threshold 4 "$work/file" >"$work/demo.log" 2>&1 || { cat "$work/demo.log"; fail "the demo ended with $?"; }

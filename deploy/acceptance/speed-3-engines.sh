@@ -6,6 +6,6 @@ java -cp "$(test_classpath)" -Dcountersign.ci=true io.countersign.deploy.planted
   io.countersign.protocol.engine.DifferentialIT \
   io.countersign.protocol.engine.RefusalTest
 for engine in openssl conscrypt java; do
-  "$countersign" bench primitives --engine "$engine" --bits 2048 --rounds 1 >/dev/null || fail "engine $engine cannot be used here, so it was not compared"
+  "$countersign" lab bench primitives --engine "$engine" --bits 2048 --rounds 1 >/dev/null || fail "engine $engine cannot be used here, so it was not compared"
 done
 say "openssl, conscrypt and java were compared"

@@ -6,8 +6,8 @@ sizes=2048
 seconds=15
 [ "${FULL:-}" = 1 ] && sizes="2048 3072 4096" && seconds=600
 for bits in $sizes; do
-  "$countersign" drill timing --bits "$bits" --seconds "$seconds" | sed 's/^/   | /' || fail "the time shows the share"
+  "$countersign" lab drill timing --bits "$bits" --seconds "$seconds" | sed 's/^/   | /' || fail "the time shows the share"
 done
-expect 6 "$countersign" drill timing --engine java --seconds 5 >"$work/java"
+expect 6 "$countersign" lab drill timing --engine java --seconds 5 >"$work/java"
 grep -q 'THE TIMING DEPENDS ON THE SHARE' "$work/java" || fail "BigInteger's difference must be found: $(cat "$work/java")"
 say "no difference with this host's engine; BigInteger's was found"

@@ -5,7 +5,7 @@
 expect 0 "$countersign" up 2>/dev/null
 short=(--warm-up 100 --count 50 --seconds 4 --rounds 1 --files 50 --only cost,single,batch,coordinator,tail,serial,start)
 [ "${FULL:-}" = 1 ] && short=()
-expect 0 "$countersign" bench "${short[@]}" --plot "$work/load.svg" >"$work/rows" 2>"$work/talk"
+expect 0 "$countersign" lab bench "${short[@]}" --plot "$work/load.svg" >"$work/rows" 2>"$work/talk"
 sed 's/^/   | /' "$work/talk" "$work/rows"
 for row in 'CPU of a parallel 3-of-5' 'single requests' 'a batch of'; do
   grep -Eq "^$row.*(PASS|FALLS SHORT).*turned away as Busy" "$work/rows" || fail "no row '$row' with a verdict"

@@ -19,7 +19,7 @@ url=http://127.0.0.1:$(sed -n 's/.* port \([0-9]*\) .*/\1/p' server.log)
 
 by_curl() { [[ $(curl -sS --noproxy '*' "$url/package" | sha256sum) == "$hash" ]]; }
 by_fetch() {
-  COUNTERSIGN_CLIENT_OPTS=-Xmx64m "$countersign" fetch pump --delivery delivery --mirror "$url" --trust trust.jwks \
+  COUNTERSIGN_CLIENT_OPTS=-Xmx64m "$countersign" release fetch pump --delivery delivery --mirror "$url" --trust trust.jwks \
     --key terminal.key --cert terminal.pem -o bundle >fetch.log 2>&1
 }
 TIMEFORMAT='%R %U %S'

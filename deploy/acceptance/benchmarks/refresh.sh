@@ -6,7 +6,7 @@
 
 expect 0 "$countersign" up --bits 3072 --devices 5 --threshold 3 --wait 600 >/dev/null 2>&1
 for round in 1 2 3; do
-  "$countersign" admin refresh main --wait 120 >"$work/said" 2>&1 || fail "$(cat "$work/said")"
+  "$countersign" key refresh main --wait 120 >"$work/said" 2>&1 || fail "$(cat "$work/said")"
   seconds=$(cat "$nodes"/coordinator/log/log-*.jsonl | jq -s '
     [.[] | select(.kind == "node-record-taken").at | (.[0:19] + "Z" | fromdate) * 1000 + (.[20:23] | tonumber)]
     | (.[-1] - .[-2]) / 1000')

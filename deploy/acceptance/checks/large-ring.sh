@@ -56,35 +56,35 @@ stop() {
   kill "${pid[$1]}"
   wait "${pid[$1]}" || true
 }
-reads() { "$countersign" admin formats | has_line -E "^  $1 +reads up to $2 \(reported\)"; }
+reads() { "$countersign" ring formats | has_line -E "^  $1 +reads up to $2 \(reported\)"; }
 for node in coordinator amber basalt; do start "$countersign" "$node"; done
 start "$released" quay
 until_true 180 reads quay 1
 for node in amber basalt; do until_true 180 reads "$node" 5; done
 
 # 1. Nothing is signed or dealt while a node is older or unknown.
-expect 5 "$countersign" admin revoke d12 2>"$work/said.log"
+expect 5 "$countersign" member revoke d12 2>"$work/said.log"
 said 'cannot read them: quay\.'
 said 'can read them: cobalt, d4, .*d11\.'
-expect 5 "$countersign" admin add-key "$work/keys.conf" 2>"$work/said.log"
+expect 5 "$countersign" key add "$work/keys.conf" 2>"$work/said.log"
 [ -z "$(find "$nodes" -name 'bulk-*')" ] || fail "shares were dealt"
 say "refused while the agents' node runs the release and ten devices are silent"
 
 stop quay
 start "$countersign" quay
 until_true 180 reads quay 5
-expect 0 "$countersign" admin formats --confirm "$(IFS=, && echo "cobalt,${idle[*]}")" >/dev/null
+expect 0 "$countersign" ring formats --confirm "$(IFS=, && echo "cobalt,${idle[*]}")" >/dev/null
 
 # 2. New keys arrive in two records; the next change is one small record; both commands can be repeated.
-expect 0 "$countersign" admin add-key "$work/keys.conf" --wait 180 2>"$work/said.log"
+expect 0 "$countersign" key add "$work/keys.conf" --wait 180 2>"$work/said.log"
 said 'record 1 and 1 more have to be approved'
-expect 0 "$countersign" admin add-key "$work/keys.conf" 2>"$work/said.log"
+expect 0 "$countersign" key add "$work/keys.conf" 2>"$work/said.log"
 said 'record 2 of ring local already has this'
-is_revoked() { "$countersign" admin revoke d12 --wait 5 || [ -f "$ring/client/records/000003.jws" ]; }
+is_revoked() { "$countersign" member revoke d12 --wait 5 || [ -f "$ring/client/records/000003.jws" ]; }
 until_true 180 is_revoked
 [ "$(wc -c <"$ring/client/records/000003.jws")" -lt 8192 ] || fail "the revocation is not small"
 # It stays pending, because the absent devices are enough for the 7-of-12 keys.
-expect 4 "$countersign" admin revoke d12 --wait 1 2>"$work/said.log"
+expect 4 "$countersign" member revoke d12 --wait 1 2>"$work/said.log"
 said 'record 3 of ring local \(is active\|already has this\)'
 said 'key main could still sign without this change'
 [ ! -e "$ring/client/records/000004.jws" ] || fail "a repeated command made a record"
@@ -100,7 +100,7 @@ expect 0 "$countersign" audit verify "$nodes/cobalt" --witness "$nodes/coordinat
 say "the absent device caught up and signed; evidence and log are sound"
 
 # 4. Terminals that still have record 0: one takes the files, at the other a person approves for a new key without any further step.
-COUNTERSIGN_HOME="$work/offline" expect 0 "$countersign" admin take "$ring"/client/records/00000[123].jws 2>"$work/said.log"
+COUNTERSIGN_HOME="$work/offline" expect 0 "$countersign" ring take "$ring"/client/records/00000[123].jws 2>"$work/said.log"
 said 'record 3 of ring local'
 # The key needs seven devices and two run, so the request stays open.
 ! "$countersign" sign "$work/document" --key bulk -o "$work/pending.sig" --wait 1 >"$work/said.log" 2>&1 || fail "two devices signed"

@@ -440,7 +440,7 @@ with_cards() {
   cards=()
   for name; do cards+=(--card "$(card_of "$name")" --pin-file "$work/people/$name.pin"); done
 }
-share_connection() { must cs connection --output "$work/people/ring.connection" --force; }
+share_connection() { must cs member connection --output "$work/people/ring.connection" --force; }
 # ask ARGUMENT...: the requester's command must wait for people. Prints the request's id.
 ask() {
   says '[45]' '' cs "$@" --wait 0 # 5 if a device has just missed a probe.

@@ -25,7 +25,7 @@ open_ring() {
 }
 # returns DOCUMENT: the ring still has the signature that it gave out.
 returns() {
-  must cs download "$(cat "$files/$1.id")" --output "$1.sig" --evidence
+  must cs request download "$(cat "$files/$1.id")" --output "$1.sig" --evidence
   must cmp "$files/$1.sig" "$1.sig"
 }
 # lists DOCUMENT: the history has that signature.
@@ -33,8 +33,8 @@ lists() { says 0 "$(cat "$files/$1.id") .* signed" cs request list --text "$(cat
 # The waiting request is signed, the cancelled one stays cancelled, and a new document is signed.
 goes_on() {
   cp "$files/$COUNTERSIGN_RING-waiting" waiting
-  must cs download "$(cat "$files/$COUNTERSIGN_RING-waiting.id")" --output waiting.sig --wait "$limit"
+  must cs request download "$(cat "$files/$COUNTERSIGN_RING-waiting.id")" --output waiting.sig --wait "$limit"
   verifies waiting
-  says '[1-9]' cancelled cs download "$(cat "$files/$COUNTERSIGN_RING-cancelled.id")" --output cancelled.sig
+  says '[1-9]' cancelled cs request download "$(cat "$files/$COUNTERSIGN_RING-cancelled.id")" --output cancelled.sig
   signs
 }

@@ -28,7 +28,7 @@ const uma = await newPerson(browser, 'uma');
 try {
   const { link } = JSON.parse(await run('member', 'account', 'invite', 'uma', '--device', 'all', '--format', 'json'));
   const { consentPhrase } = await enrol(uma, link);
-  const consent = start('agent', 'consent', 'uma');
+  const consent = start('member', 'account', 'consent', 'uma');
   consent.type(consentPhrase);
   await consent.exits(0);
   await approved('member', 'add', 'uma.enrol', '--device', 'all', '--accept-enrolments', '--yes');

@@ -13,11 +13,11 @@ async function sees({ page }, text) {
 }
 
 async function register(person, ...role) {
-  const { link } = JSON.parse(await run('agent', 'invite', person.name, ...role, '--format', 'json', ...NODE));
+  const { link } = JSON.parse(await run('member', 'account', 'invite', person.name, ...role, '--format', 'json', ...NODE));
   person.url = new URL(link).origin;
   const { consentPhrase } = await enrol(person, link);
   return async () => {
-    const consent = start('agent', 'consent', person.name, ...NODE);
+    const consent = start('member', 'account', 'consent', person.name, ...NODE);
     consent.type(consentPhrase);
     await consent.exits(0);
   };
@@ -41,7 +41,7 @@ async function approver(kim) {
   await consent();
   await signIn(kim, kim.url);
   await sees(kim, "Waiting for the ring's record");
-  await approved('admin', 'add-agent', 'kim.enrol', '--device', 'amber', '--key', 'nightly', '--accept-enrolments', '--yes');
+  await approved('member', 'add', 'kim.enrol', '--device', 'amber', '--key', 'nightly', '--accept-enrolments', '--yes');
   await reach(page, page.getByRole('navigation'));
 
   const old = kim.passPhrase;
@@ -65,14 +65,14 @@ async function approver(kim) {
   await change(kim, 'Make a new key pair', 'Make new keys');
   await sees(kim, 'Your new keys are stored.');
   const words = (await page.locator('.words').first().locator('li').allTextContents()).join(' ');
-  assert((await start('agent', 'consent', 'kim', '--force', ...NODE).exits(0)).output.includes(words));
-  await approved('admin', 'replace-card', 'kim.enrol', '--accept-enrolments', '--yes');
+  assert((await start('member', 'account', 'consent', 'kim', '--force', ...NODE).exits(0)).output.includes(words));
+  await approved('member', 'replace-card', 'kim.enrol', '--accept-enrolments', '--yes');
   await signIn(kim, kim.url);
   await change(kim, 'Set up an authenticator app', 'Add it', () => setUpApp(kim));
   await sees(kim, 'Your authenticator app is set up.');
   assert.equal((await page.locator('.words li').allTextContents()).join(' '), words);
 
-  await approved('admin', 'revoke', 'kim', '--yes');
+  await approved('member', 'revoke', 'kim', '--yes');
   await page.getByRole('navigation').getByRole('link', { name: 'Ring' }).click();
   await sees(kim, /ended your session|revoked or replaced/);
 }
@@ -92,8 +92,8 @@ async function viewer(di) {
   await page.clock.fastForward('15:10');
   await sees(di, 'after 15 minutes without activity');
 
-  assert.match(await run('agent', 'list', ...NODE), /\bdi\b/);
-  await run('agent', 'erase', 'di', '--yes', ...NODE);
+  assert.match(await run('member', 'account', 'list', ...NODE), /\bdi\b/);
+  await run('member', 'account', 'erase', 'di', '--yes', ...NODE);
   await presentFactor(di, di.url);
   await page.getByText('The passkey was not used').waitFor();
   assert.equal(await page.getByLabel('Pass phrase').count(), 0);

@@ -23,14 +23,14 @@ async function look({ page }, name) {
 }
 
 async function invite(person, node) {
-  const { link } = JSON.parse(await run('agent', 'invite', person.name, '--device', 'all', '--format', 'json', ...on(node)));
+  const { link } = JSON.parse(await run('member', 'account', 'invite', person.name, '--device', 'all', '--format', 'json', ...on(node)));
   Object.assign(person, { link, node, url: new URL(link).origin });
 }
 
 async function register(person, lookAt) {
   await watchSecrets(person);
   const { consentPhrase, words } = await enrol(person, person.link, (step) => lookAt.includes(step) && look(person, step));
-  const consent = start('agent', 'consent', person.name, ...on(person.node));
+  const consent = start('member', 'account', 'consent', person.name, ...on(person.node));
   consent.type(consentPhrase);
   assert((await consent.exits(0)).output.includes(words), `the terminal lacks the page's words: ${consent.output}`);
 }
@@ -54,7 +54,7 @@ async function refusesOtherSite(browser, url) {
 }
 
 async function approveRecord(people) {
-  const change = ['admin', 'key-settings', 'main', '--veto', '--yes'];
+  const change = ['key', 'settings', 'main', '--veto', '--yes'];
   await ask(...change);
   for (const person of people) {
     await openRequest(person, 'Ring change: ');
@@ -150,17 +150,17 @@ const yuri = await newPerson(browser, 'yuri', { colorScheme: 'dark' });
 const people = [uma, yuri];
 try {
   await invite(uma, 'console-1');
-  const sameNode = await start('agent', 'invite', 'yuri', '--device', 'all', ...on('console-1')).exits(3);
+  const sameNode = await start('member', 'account', 'invite', 'yuri', '--device', 'all', ...on('console-1')).exits(3);
   assert.match(sameNode.output, /alone could sign/);
   await invite(yuri, 'console-2');
   await Promise.all([register(uma, ['pass-phrase', 'consent']), register(yuri, ['authenticator-app'])]);
   say('uma enrolled with a passkey and yuri with TOTP, at two nodes');
 
-  await approved('admin', 'add-agent', 'uma.enrol', 'yuri.enrol', '--device', 'all', '--accept-enrolments', '--yes');
-  await approved('admin', 'add-role', 'desk', '--holders', 'ada,cy,uma');
+  await approved('member', 'add', 'uma.enrol', 'yuri.enrol', '--device', 'all', '--accept-enrolments', '--yes');
+  await approved('member', 'add-role', 'desk', '--holders', 'ada,cy,uma');
   await run('card', 'share-role', 'desk', ...at('cy'));
   await run('card', 'delegate', 'eve', '--to', 'uma', '--until', '1d', '--yes', ...at('eve'));
-  const local = start('console', ...on(yuri.node));
+  const local = start('serve', 'console', ...on(yuri.node));
   await refusesReplay(yuri);
   await refusesOtherSite(browser, uma.url);
   say('a used invitation and a cross-site request were refused');

@@ -29,7 +29,7 @@ has said 'one person alone'
 has_lines() { [ "$(wc -l <"$ceremony/transcript")" -ge "$1" ]; }
 is_gone() { [ -z "$(processes_of_ring)" ]; }
 begin() {
-  "$countersign" ceremony run ring.conf --accept-roster 2>>run.log &
+  "$countersign" ring ceremony run ring.conf --accept-roster 2>>run.log &
   table=$!
 }
 kill_table() {

@@ -20,7 +20,7 @@ must cmp serial.evidence again.evidence
 offline=()
 ! unshare --map-root-user --net true 2>/dev/null || offline=(unshare --map-root-user --net)
 must "${offline[@]}" "$countersign" verify serial serial.sig --evidence serial.evidence --ring "$pin"
-must "${offline[@]}" "$countersign" combine later.bundle later --ring "$pin"
+must "${offline[@]}" "$countersign" request combine later.bundle later --ring "$pin"
 verifies later
 
 # A fresh runner that pins a state writes short evidence, which only that state verifies.

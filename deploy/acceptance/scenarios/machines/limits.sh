@@ -8,7 +8,7 @@ openssl x509 -new -force_pubkey tsa.pub -subj /CN=TSA -CA root.pem -CAkey root.k
 
 # A busy test machine can take longer than the default tolerance.
 must cs key limits tsa --time-tolerance 1m
-"$countersign" timestamp serve --key tsa --certificate "$PWD/tsa.pem" --listen 127.0.0.1:0 --policy 1.2.3.4 --wait 50s >serve.out 2>serve.log &
+"$countersign" serve timestamp --key tsa --certificate "$PWD/tsa.pem" --listen 127.0.0.1:0 --policy 1.2.3.4 --wait 50s >serve.out 2>serve.log &
 server=$!
 
 # to_be_signed HOST: writes the signed part of a certificate for that host.

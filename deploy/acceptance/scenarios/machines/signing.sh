@@ -65,9 +65,9 @@ mkdir -p runner/rings/local
 cp -a "$COUNTERSIGN_HOME/rings/local/client" runner/rings/local/
 must cs request download "${id:0:12}" --home runner --document document --evidence
 verifies document
-"$countersign" combine document.evidence - -o /dev/stdout <document >combined.sig 2>said
+"$countersign" request combine document.evidence - -o /dev/stdout <document >combined.sig 2>said
 is_signature combined.sig
-must "$countersign" download "$id" -o >(cat >substituted.sig)
+must "$countersign" request download "$id" -o >(cat >substituted.sig)
 wait $!
 is_signature substituted.sig
 says 6 '' cs request download "$id" --document changed

@@ -6,7 +6,7 @@ cheapen spare
 with_cards spare
 await_up amber
 says 0 'amber is in' cs backup amber --standby "$work/people/spare.enrol" --accept-enrolments -o standby --wait "$limit"
-takeover=(restore standby/* "${cards[@]}" --no-refresh --wait "$limit" --yes)
+takeover=(backup restore standby/* "${cards[@]}" --no-refresh --wait "$limit" --yes)
 says 1 'is running here' cs "${takeover[@]}"
 lose amber
 eventually is amber down

@@ -23,9 +23,9 @@ keys = [ { name = ferry, purpose = document, bits = 2048, threshold = 2, quorum 
 END
 must cs key add keys.conf --output keys.plan
 table=$(free_address)
-"$countersign" ceremony table keys.plan --listen "$table" --home "$PWD/table" >table.log 2>&1 &
+"$countersign" ring ceremony table keys.plan --listen "$table" --home "$PWD/table" >table.log 2>&1 &
 relay=$!
-"$countersign" join keys.plan --seat fern --table "$table" --accept-roster --home "$PWD/fern" >seat.log 2>&1 &
+"$countersign" ring join keys.plan --seat fern --table "$table" --accept-roster --home "$PWD/fern" >seat.log 2>&1 &
 must cs ring join keys.plan --seat amber --table "$table" --accept-roster
 wait $! || fail "$(cat seat.log)"
 wait $relay || fail "$(cat table.log)"

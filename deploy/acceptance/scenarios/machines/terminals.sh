@@ -29,7 +29,7 @@ must cmp ada.sheet alan.sheet
 says 3 'add --yes' terminal ada approve "$id" --non-interactive
 must terminal ada approve "$id" --non-interactive --yes
 says 0 'waits for alan$' terminal anna refuse "$id" --reason 'I know the bearer'
-says 0 'waits for ada, alan$' terminal ada withdraw "$id"
+says 0 'waits for ada, alan$' terminal ada request withdraw "$id"
 says 3 approval:refused terminal anna approve "$id" --yes
 says 2 'no request' terminal ada approve "${id//[0-7]/8}"
 echo 00000000 >wrong.pin
@@ -37,7 +37,7 @@ says 1 '' terminal ada approve "$id" --pin-file wrong.pin
 says 3 '' terminal ada approve "$id" --card alan/alan.p12 --agent nobody --yes
 
 must terminal ada approve "$id" --yes
-"$countersign" watch "$id" --wait 600 >watched 2>watch.log &
+"$countersign" request watch "$id" --wait 600 >watched 2>watch.log &
 watching=$!
 restart_nodes coordinator
 soon 0 '^you  *approved' terminal ada inbox "$id"
@@ -46,7 +46,7 @@ wait $watching || fail "watch: $(cat watch.log)"
 has watched "^$id signed$"
 must cs sign charter.pdf
 verifies charter.pdf
-says 3 request:ended terminal alan withdraw "$id"
+says 3 request:ended terminal alan request withdraw "$id"
 
 for name in ada alan anna; do mv $name/$name.* "$nodes/agents-amber/keys/"; done
 for node in agents-amber agents-cobalt; do mv "$nodes/$node"/node.conf{.machines,}; done

@@ -22,7 +22,7 @@ cat main.pem root.pem >chain.pem
 echo 'release notes' >notes
 
 mkfifo variables
-"$countersign" pkcs11 serve --certificate chain.pem --socket "$sockets/token/pkcs11" --wait 2m >variables 2>token.log &
+"$countersign" serve pkcs11 --certificate chain.pem --socket "$sockets/token/pkcs11" --wait 2m >variables 2>token.log &
 token=$!
 started+=("$token")
 read -r line <variables || fail "the token did not start: $(cat token.log)"

@@ -20,5 +20,5 @@ approved ring renew --all --days 900
 approved key settings main --unlock request
 soon 0 'key main, unlock request; locked (.*): amber, basalt, cobalt' cs status --all
 soon 4 'pending person  ada' cs ring rehearse
-for name in ada bo cy; do says 0 'has answered' at $name rehearse --card "$(card_of $name)"; done
+for name in ada bo cy; do says 0 'has answered' at $name ring rehearse --card "$(card_of $name)"; done
 soon 0 'locked  device  cobalt  *swa/' cs ring rehearse

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154
 # A fourth device joins from its own machine, and the threshold becomes 3. People approve and sign while it is still absent.
 # It runs from the Debian package.
-words=$(on dolomite join --device dolomite --address "$(free_address)" 2>said)
+words=$(on dolomite ring join --device dolomite --address "$(free_address)" 2>said)
 change=(device add dolomite.join --threshold 3 --words "$words")
 approve "$(ask "${change[@]}")" ada fay
 soon '[45]' dolomite.welcome cs "${change[@]}" --wait 1
@@ -10,7 +10,7 @@ file=$(document)
 people_sign "$file"
 verifies "$file"
 
-says 0 'start it' on dolomite join dolomite.welcome --fingerprint "$(fingerprint)"
+says 0 'start it' on dolomite ring join dolomite.welcome --fingerprint "$(fingerprint)"
 ln -s "$(directory_of dolomite)" "$nodes"
 run_from_package dolomite
 finished "${change[@]}"

@@ -26,11 +26,11 @@ stop_listening "$PWD/notices"
 # People answer a rehearsal with their cards, and the next one asks them again.
 soon 4 'pending person  ada' cs ring rehearse
 says 0 'a rehearsal waits for your card' at ada inbox
-says 0 'has answered' at ada rehearse --card "$(card_of ada)"
+says 0 'has answered' at ada ring rehearse --card "$(card_of ada)"
 says 4 'proved  person  ada .*agreement key' cs ring rehearse
 has said 'pending person  bo'
-for name in bo cy dee; do says 0 'has answered' at $name rehearse --card "$(card_of $name)"; done
+for name in bo cy dee; do says 0 'has answered' at $name ring rehearse --card "$(card_of $name)"; done
 soon 0 'proved  person  bo' cs ring rehearse
 has said 'locked  device  amber  *swa/'
-says 0 'no rehearsal is waiting' at dee rehearse --card "$(card_of dee)"
+says 0 'no rehearsal is waiting' at dee ring rehearse --card "$(card_of dee)"
 says 4 'pending person  ada' cs ring rehearse --key main

@@ -5,7 +5,7 @@ for name in a b c one two three four; do echo "$name, $(next document)" >$name.t
 cs key public nightly >nightly.pem
 says 3 'use a batch' cs request grant --key main --count 2
 
-grant=$(ask grant --key nightly --count 3 --valid 2h)
+grant=$(ask request grant --key nightly --count 3 --valid 2h)
 says 0 grant at ada approve "$grant" --yes
 says 3 'not approved' cs sign one.txt --key nightly --grant
 says 0 grant at cy approve "$grant" --yes
@@ -31,7 +31,7 @@ await_up cobalt
 for name in a b c; do verifies $name.txt; done
 says 0 'dee (person)' cs verify b.txt b.txt.sig --evidence b.txt.evidence --require key=main
 
-grant=$(ask grant --key nightly --count 5)
+grant=$(ask request grant --key nightly --count 5)
 approve "$grant" ada dee
 must at cy refuse "$grant" --reason 'not this week'
 says 3 'not this week' cs sign four.txt --key nightly --grant "$grant"

@@ -4,10 +4,10 @@ echo 'version = 2, ring = team, lead = basalt
 keys = [ { name = ca, purposes = [ x509, crl, ocsp, csr ], bits = 2048, threshold = 2, quorum = 2 } ]' >keys.conf
 must cs key add keys.conf --output keys.plan
 table=$(free_address)
-"$countersign" ceremony table keys.plan --listen "$table" --home "$PWD/table" 2>table.log &
+"$countersign" ring ceremony table keys.plan --listen "$table" --home "$PWD/table" 2>table.log &
 joined=($!)
 for device in amber basalt cobalt; do
-  "$countersign" join --plan "$(sha256sum <keys.plan | cut -c1-64)" --seat $device --table "$table" --home "$work/machines/$device" \
+  "$countersign" ring join --plan "$(sha256sum <keys.plan | cut -c1-64)" --seat $device --table "$table" --home "$work/machines/$device" \
     --accept-roster 2>$device.log &
   joined+=($!)
 done

@@ -22,7 +22,7 @@ open_table() {
   says 0 '2 people (.*) could sign alone' cs ring ceremony plan ring.conf --output "$(next plan).plan"
   with_cards ada
   rm -f table.log
-  "$countersign" ceremony table "$(newest ./*.plan)" --listen "$table" --home "$work/machines/table" "${cards[@]}" 2>table.log &
+  "$countersign" ring ceremony table "$(newest ./*.plan)" --listen "$table" --home "$work/machines/table" "${cards[@]}" 2>table.log &
   joined[table]=$!
   eventually grep -q 'join .*--seat operator' table.log
 }
@@ -93,7 +93,7 @@ cp certificates/swa.pem "$work"
 # What a crash may have left at a party is cleared away, and the party stays.
 mkdir -p "$work/machines/amber/rings/.team.ceremony/seats/amber"
 cp 3.plan "$work/machines/amber/rings/.team.ceremony/plan"
-must on amber ceremony abort --yes
+must on amber ring ceremony abort --yes
 absent "$work/machines/amber/rings/.team.ceremony"
 must test -f "$nodes/amber/node.conf"
 await_up amber basalt cobalt

@@ -15,7 +15,7 @@ signed() {
 for name in a b c; do echo "the file $name" >$name; done
 
 short=$(delegate eve --to cy --until 20s)
-must on vault-2 node invite vault-2 desk
+must on vault-2 member invite vault-2 desk
 approved member add-role desk --holders ada,cy --held-at vault-2 --invitation desk.invitation --key nightly
 id=$(ask sign a --key main)
 eventually destroyed "$short"

@@ -13,7 +13,7 @@ await_held_keys vault-{1,2}
 
 for name in eve wrong new; do echo "the PIN of $name" >"$people/$name.pin"; done
 says 1 'member invite' at eve card new eve --held-at vault-1
-must on vault-1 node invite vault-1 eve
+must on vault-1 member invite vault-1 eve
 new_card eve --held-at vault-1 --invitation eve.invitation
 has said 'held    at vault-1'
 serial=$(awk '$1 == "serial" { print $2 }' said)

@@ -12,7 +12,7 @@ eventually test -s issuer.url
 eventually test -s smtp.port
 
 approved member add-requester pipeline --key main --no-oidc-bind-key --oidc-issuer "$(cat issuer.url)" --oidc-claim ref_protected=true
-must cs connection --output ring.connection
+must cs member connection --output ring.connection
 approved key public main --as openpgp --user-id 'Example Releases <release@example.org>' -o release.asc
 cat >"$nodes/hub/notify.conf" <<END
 consoles { console-2 = $(jq .url "$people/yuri.console.json") }

@@ -22,12 +22,12 @@ has said 'backup restore FILE.*custodians of the backup of basalt'
 with_cards dee fay
 tickets=()
 for device in amber basalt; do
-  says 4 'backup restore confirm' on $device restore usb/"$device"-*.backup "${cards[@]}" --welcome ring.welcome --fingerprint "$pin" --yes
+  says 4 'backup restore confirm' on $device backup restore usb/"$device"-*.backup "${cards[@]}" --welcome ring.welcome --fingerprint "$pin" --yes
   tickets+=("$(grep -oE "$device:[0-9a-z-]+:[0-9a-z-]+" said | tail -n 1)")
 done
 boot amber basalt
 locks swa 'request; locked (.*): amber, basalt, cobalt, dolomite'
 # The record orders a refresh, so that the lost disks become useless. The command files the unlock requests, and ends only after the commit.
-approved restore confirm "${tickets[@]}"
+approved backup restore confirm "${tickets[@]}"
 must json 'all(.resharings[]; .cause != "ordered")' cs status
 must json 'all(.state == "stale")' cs backup list

@@ -21,7 +21,7 @@ yields ''
 file=$(document)
 says 5 'countersign key unlock nightly' cs sign "$file" --key nightly --wait 1
 says '[12]' "too few devices are armed to sign: run 'countersign key unlock nightly'" cs doctor
-approved unlock nightly
+approved key unlock nightly
 must cs sign "$file" --key nightly --wait "$limit"
 verifies "$file" nightly.pem
 locks nightly 'arming; armed: amber, basalt, cobalt'
@@ -29,6 +29,6 @@ reboot_nodes amber
 locks nightly 'arming; armed: basalt, cobalt; locked (2 of ada, bo, cy, dee): amber'
 
 approved key settings nightly --unlock file
-approved unlock nightly
+approved key unlock nightly
 yields nightly
 eventually json 'all(.findings[]; .cause != "share-unusable")' cs status

@@ -9,5 +9,5 @@ boot amber basalt cobalt dolomite hub
 await_up amber basalt cobalt dolomite
 locks swa 'arming; locked (.*): amber, basalt, cobalt, dolomite;'
 says 3 'expired.*countersign ring renew --all' cs sign "$(document)" --wait 0
-approved unlock swa
+approved key unlock swa
 approved ring renew --all

@@ -37,9 +37,9 @@ says 1 '' jose jws ver -i ring.jws -k key.jwk -I call.json
 cp invoice FILE
 read -ra printed <"$work/first-call"
 must cs "${printed[@]:1}"
-must cs 'do' decrypt "${invoices[@]}" FILE.enc -o FILE.again
+must cs service 'do' decrypt "${invoices[@]}" FILE.enc -o FILE.again
 must cmp FILE.again FILE
-for op in sign verify; do must cs 'do' $op --from pipeline --to customers --type artifact FILE; done
+for op in sign verify; do must cs service 'do' $op --from pipeline --to customers --type artifact FILE; done
 
 # A context survives a rewrap, a batch names its bad item, and a data key opens again.
 jq '[{data, context: ("row-1", "row-2" | @base64)}]' call.json >rows

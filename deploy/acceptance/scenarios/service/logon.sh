@@ -6,10 +6,10 @@ head -c 18 /dev/urandom | base64 >billing.password
 billing=(--user local:billing --password-file billing.password)
 must cs service user add billing --group senders --password-file billing.password
 says 0 '^local:billing  senders$' cs service user list
-must cs 'do' encrypt "${invoices[@]}" "${billing[@]}" invoice -o billing.enc
-says 3 policy cs 'do' decrypt "${invoices[@]}" "${billing[@]}" billing.enc
+must cs service 'do' encrypt "${invoices[@]}" "${billing[@]}" invoice -o billing.enc
+says 3 policy cs service 'do' decrypt "${invoices[@]}" "${billing[@]}" billing.enc
 must cs service user remove billing --yes
-says 3 'password is wrong' cs 'do' encrypt "${invoices[@]}" "${billing[@]}" invoice -o removed.enc
+says 3 'password is wrong' cs service 'do' encrypt "${invoices[@]}" "${billing[@]}" invoice -o removed.enc
 
 node "$web/mock-issuer.js" >issuer.url 2>issuer.log 3>&- &
 mock=$!
@@ -28,7 +28,7 @@ workloads { app { issuer = ci, audience = crypto, claims = ["repository=acme/app
 END
 as_workload() {
   curl -sS -H 'Authorization: Bearer mock' "$issuer/token?audience=$1" | jq -r .value >id-token
-  cs 'do' encrypt "${invoices[@]}" --user oidc:app --oidc-token-file id-token invoice -o "$1.enc"
+  cs service 'do' encrypt "${invoices[@]}" --user oidc:app --oidc-token-file id-token invoice -o "$1.enc"
 }
 must as_workload crypto
 says 3 audience as_workload other

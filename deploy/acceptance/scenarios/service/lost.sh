@@ -46,7 +46,7 @@ says 0 'nothing to move' cs service archive-log archive --config "$nodes/$node/n
 
 lose $node
 with_cards north south
-must cs restore usb/* "${cards[@]}" --yes
+must cs backup restore usb/* "${cards[@]}" --yes
 gets_a_process
 unseals
 says 0 "$(header fourth.jwe kid)" cs service key rotate invoices --node $node --format json

@@ -39,7 +39,7 @@ opens local:demo two.jwe
 must cs member revoke crypto-1 --yes
 eventually health '.state == "sealed" and (.reason | test("revoked"))'
 cat "$nodes"/crypto-[12]/service/tls.pem >both.pem
-must cs 'do' decrypt "${invoices[@]}" first.jwe -o certified --service "$(url_of crypto-1),$(url_of crypto-2)" --trust both.pem \
+must cs service 'do' decrypt "${invoices[@]}" first.jwe -o certified --service "$(url_of crypto-1),$(url_of crypto-2)" --trust both.pem \
   --certificate "$ring/client/keys/tls.p12" --password-file "$ring/client/keys/tls.passphrase"
 must cmp certified invoice
 must cs member revoke crypto-2 --yes

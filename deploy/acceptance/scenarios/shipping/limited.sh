@@ -22,7 +22,7 @@ must openssl req -verify -noout -in strict.csr
 finished key settings strict --no-owner-consent --unlock request --yes
 finished key refresh strict --yes
 soon 4 'pending person  pia' cs ring rehearse --key strict
-for name in pia ravi; do says 0 'has answered' at $name rehearse --card "$(card_of $name)"; done
+for name in pia ravi; do says 0 'has answered' at $name ring rehearse --card "$(card_of $name)"; done
 soon 0 'proved  person  ravi' cs ring rehearse --key strict
 
 sign=(sign dist/app.tar dist/lib.tar --key strict --as openpgp -o signed/ --evidence)

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # osslsigncode accepts a batch of Windows files with the ring's time stamps, and a signature for a kernel module verifies with its evidence.
-"$countersign" timestamp serve --key tsa --certificate "$work/tsa.crt" --listen 127.0.0.1:0 --policy 1.2.3.4 --wait 50s >serve.out 2>serve.log &
+"$countersign" serve timestamp --key tsa --certificate "$work/tsa.crt" --listen 127.0.0.1:0 --policy 1.2.3.4 --wait 50s >serve.out 2>serve.log &
 server=$!
 # A busy test machine can take longer than the default tolerance.
 must cs key limits tsa --time-tolerance 1m --wait "$limit"

@@ -6,7 +6,7 @@ must cs up --one-process --service --wait 600
 
 # Ada has approved each of these, and bo has signed as one of two delegates.
 must at cy approve "$(cat waiting.id)" --for dee --yes
-must cs download "$(cat waiting.id)" --output waiting.sig --wait "$limit"
+must cs request download "$(cat waiting.id)" --output waiting.sig --wait "$limit"
 for request in waiting-batch claims; do approve "$(cat $request.id)" bo; done
 must cs sign third fourth --valid 168 --wait "$limit"
 for file in waiting third fourth; do verifies $file; done
@@ -15,17 +15,17 @@ must cs sign claims --as jws --valid 168 --wait "$limit"
 # The grant has one use left.
 signs --grant "$(cat grant.id)"
 says 3 'used up' cs sign "$(document)" --grant "$(cat grant.id)"
-approved unlock locked
+approved key unlock locked
 file=$(document)
 approved sign "$file" --key locked
 verifies "$file" team-locked.pem
 
 unseal
 for sealed in invoice.enc invoice.rotated; do
-  must cs 'do' decrypt "${invoices[@]}" $sealed -o opened --force
+  must cs service 'do' decrypt "${invoices[@]}" $sealed -o opened --force
   must cmp opened invoice
 done
-must cs 'do' verify "${invoices[@]}" invoice
+must cs service 'do' verify "${invoices[@]}" invoice
 says 0 'CRL 2, entries: 1' cs ca crl --key ca -o next.crl
 says 2 'certificate revoked' openssl verify -crl_check -CAfile root.pem -CRLfile next.crl old.pem
 with_cards ada bo

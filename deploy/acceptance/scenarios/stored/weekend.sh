@@ -8,8 +8,8 @@ returns parallel
 returns further
 goes_on
 share_hashes | cmp - shares
-says 0 monitor cs token list
-must cs admin revoke carla --wait "$limit"
+says 0 monitor cs member token list
+must cs member revoke carla --wait "$limit"
 public_key=$files/embedded-further.pem signs --key further --evidence
 for end in '' .sig .evidence; do cp "$file$end" "$work/early$end"; done
 eventually cs doctor

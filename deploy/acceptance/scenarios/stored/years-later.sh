@@ -6,12 +6,12 @@ must cs up --one-process --wait 600
 says 3 'cards have expired.*countersign ring renew --all' cs sign "$(document)" --wait 60
 says 0 'expiry: the cards of .* expired on .*countersign ring renew --all' cs status
 says 1 'the TLS certificates of .* expired on .*countersign ring renew --all' cs doctor
-says 3 '' cs admin revoke cleo
+says 3 '' cs member revoke cleo
 
 # Cobalt stands for a node on another machine that is down: its keys cannot be read, and it misses the record.
 stop_nodes cobalt
 mv "$nodes/cobalt/keys" keys
-says 0 'record [0-9]* of ring embedded' cs admin renew --all --wait "$limit"
+says 0 'record [0-9]* of ring embedded' cs ring renew --all --wait "$limit"
 renewal=$(newest "$ring"/client/records/*.jws)
 request=$(entries coordinator | jq -r 'select(.kind == "signature-released") | .request' | tail -n 1)
 mv keys "$nodes/cobalt/keys"
@@ -31,8 +31,8 @@ says 0 'nodes run in ONE PROCESS' cs status
 
 # The only coordinator's key is replaced only by one that it provably holds.
 must openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=coordinator -days 30 -keyout wrong.key -out wrong.pem
-says 3 'no proof that it holds the key' cs admin renew coordinator --certificate wrong.pem --stolen
-must cs admin renew coordinator --stolen --wait "$limit"
+says 3 'no proof that it holds the key' cs ring renew coordinator --certificate wrong.pem --stolen
+must cs ring renew coordinator --stolen --wait "$limit"
 
 # The renewal's evidence verifies offline.
 cp "$nodes/coordinator/journal/events.journal" journal

@@ -11,7 +11,7 @@ approve "$uncollected" ada bo
 soon 0 "${uncollected:0:8}" cs request list --state signed
 must cs request cancel "$cancelled"
 approve "$withdrawn" ada
-must at ada withdraw "$withdrawn"
+must at ada request withdraw "$withdrawn"
 grant=$(ask request grant --count 2 --valid 2h)
 approve "$grant" ada bo
 must cs sign first --grant "$grant" --wait "$limit"

@@ -8,7 +8,7 @@ says 0 'new.pem: OK' openssl verify -x509_strict -crl_check -CAfile "$work/root.
 says 2 'certificate revoked' openssl verify -crl_check -CAfile "$work/root.pem" -CRLfile ca.crl "$work/old.pem"
 
 unseal
-must cs 'do' decrypt "${invoices[@]}" "$work/invoice.enc" -o invoice
+must cs service 'do' decrypt "${invoices[@]}" "$work/invoice.enc" -o invoice
 must cmp invoice "$work/invoice"
 must cs verify "$work/invoice" "$work/invoice.sig" --evidence "$work/invoice.evidence" --require key=main
 with_cards bo cy

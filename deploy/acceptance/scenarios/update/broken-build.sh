@@ -7,7 +7,7 @@ jar -J-XX:TieredStopAtLevel=1 --create --file "$(echo broken/*/lib)/0-first.jar"
 tar -C broken -c "$(ls broken)" | gzip -1 >"$work/broken.tar.gz"
 
 start_load --grant
-approved admin software "$work/broken.tar.gz" --yes
+approved ring software "$work/broken.tar.gz" --yes
 says 6 'not the tarball that the record names' cs node update --from "$(tarball)"
 basalt=$(pid_of basalt)
 says 2 'amber did not come up .* It runs the former build again' cs node update --from "$work/broken.tar.gz"

@@ -18,8 +18,8 @@ keys = [
   { name = ca, purposes = [ x509, crl, ocsp, csr ], bits = 2048, threshold = 2, quorum = 2 }
   { name = unwrap-main, purpose = unwrap, bits = 2048, threshold = 2, quorum = 2 }
 ]' >keys.conf
-approved admin add-key keys.conf
-approved admin key-settings ca --unlock request
+approved key add keys.conf
+approved key settings ca --unlock request
 approved ca init --subject 'CN=Released Root' -o "$work/root.pem"
 must openssl req -new -nodes -newkey ed25519 -keyout old.key -out old.csr -subj /CN=old.example.com
 approved ca issue old.csr --profile server -o "$work/old.pem"
@@ -30,10 +30,10 @@ has_service() { approve_open && cs "${up[@]}" --service --wait 3; }
 eventually has_service
 unseal
 echo 'Invoice 17: 1200 EUR' >"$work/invoice"
-must cs 'do' encrypt "${invoices[@]}" "$work/invoice"
+must cs service 'do' encrypt "${invoices[@]}" "$work/invoice"
 
 approved backup amber --custodians ada,bo,cy --need 2 -o "$work/usb"
-approved grant --count 500 --valid 1d
+approved request grant --count 500 --valid 1d
 must cs sign "$work/invoice" --grant --evidence
 
 # This build's client works with the released ring.

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # Without its choice of build, cobalt runs the release, which the record no longer names. It does not arm, and erases nothing.
-approved admin guard cobalt --disarm-after 8s --erase-after 10s --yes
+approved device guard cobalt --disarm-after 8s --erase-after 10s --yes
 kill_nodes cobalt
 mv "$nodes/cobalt/build" choice
 armed=$(count cobalt 'is armed')

@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2154
 # The release's commands name the tarball and begin the update. They are killed. This build's go on, are killed too, and finish it.
-remember "new_build=$(cs admin software --show "$(tarball)" --format json | jq -r '.. | .hash? // empty' | head -n 1)"
+remember "new_build=$(cs ring software --show "$(tarball)" --format json | jq -r '.. | .hash? // empty' | head -n 1)"
 start_load --grant
-approved admin software "$(tarball)" --yes
+approved ring software "$(tarball)" --yes
 has_reached() { [ -f "$nodes/$1/build" ] || ! kill -0 "$updating"; }
 # update_until DEVICE
 update_until() {
@@ -18,6 +18,6 @@ update_until cobalt
 must cs node update
 for node in "$nodes"/*; do runs_new "$(pid_of "${node##*/}")" || fail "${node##*/} does not run the new build: $(cat said)"; done
 must json '[.nodes[]] | unique == ["unchanged"]' cs node update
-approved admin software --finish --yes
+approved ring software --finish --yes
 load_goes_on
 stop_load

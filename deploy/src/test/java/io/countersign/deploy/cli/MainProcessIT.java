@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MainProcessIT {
   /** Prints numbered lines and needs no ring. */
   private static final List<String> PRINTING =
-      List.of("ceremony", "plan", "docs/examples/ring.conf");
+      List.of("ring", "ceremony", "plan", "docs/examples/ring.conf");
 
   @Test
   void aClosedPipeEndsACommandQuietly() throws Exception {

@@ -403,7 +403,7 @@ class Release020SamplesIT {
     List<Integer> versions = new ArrayList<>();
     for (Path kept : list(samples.home().resolve("ceremonies"), ".*")) {
       Path transcript = kept.resolve("transcript");
-      assertThat(run(samples.home(), "ceremony", "verify", transcript)).isZero();
+      assertThat(run(samples.home(), "ring", "ceremony", "verify", transcript)).isZero();
       versions.add(Plan.read(Files.readAllLines(transcript).get(0).getBytes(UTF_8)).v());
     }
 

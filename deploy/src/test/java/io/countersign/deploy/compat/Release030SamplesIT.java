@@ -162,7 +162,8 @@ class Release030SamplesIT {
         .map(kept -> kept.resolve("transcript"))
         .filteredOn(transcript -> contentOf(transcript.toFile(), UTF_8).contains("\"frost\""))
         .singleElement()
-        .satisfies(file -> assertThat(run(samples.home(), "ceremony", "verify", file)).isZero());
+        .satisfies(
+            file -> assertThat(run(samples.home(), "ring", "ceremony", "verify", file)).isZero());
   }
 
   @ParameterizedTest
@@ -355,7 +356,8 @@ class Release030SamplesIT {
     assertThat(extension("attested.pem", RingExtensions.HARDWARE))
         .contains("maker", "Key 5", "amy");
     assertThat(extension("share.pem", RingExtensions.SHARES)).contains("main", "add");
-    assertThat(run(again, "ceremony", "verify", transcript, "--certificates", again)).isZero();
+    assertThat(run(again, "ring", "ceremony", "verify", transcript, "--certificates", again))
+        .isZero();
     assertThat(again.resolve("temporary/amy.pem"))
         .hasSameTextualContentAs(samples.file("attested.pem"));
   }

@@ -89,7 +89,7 @@ class Release050SamplesIT {
     Path transcript =
         list(samples.home().resolve("ceremonies"), "team-.*").get(0).resolve("transcript");
 
-    assertThat(run(samples.home(), "ceremony", "verify", transcript)).isZero();
+    assertThat(run(samples.home(), "ring", "ceremony", "verify", transcript)).isZero();
     assertThat(Plan.read(Files.readAllLines(transcript).get(0).getBytes(UTF_8)).v()).isEqualTo(3);
     assertThat(PlanFile.read(samples.file("ring.conf"), samples.clock()).v()).isEqualTo(3);
     assertThat(PlanFile.read(samples.file("sites.conf"), samples.clock()).v()).isEqualTo(3);

@@ -81,7 +81,7 @@ class Release060SamplesIT {
     Path transcript =
         list(samples.home().resolve("ceremonies"), "team-.*").get(0).resolve("transcript");
 
-    assertThat(run(samples.home(), "ceremony", "verify", transcript)).isZero();
+    assertThat(run(samples.home(), "ring", "ceremony", "verify", transcript)).isZero();
     assertThat(Plan.read(Files.readAllLines(transcript).get(0).getBytes(UTF_8)).v()).isEqualTo(4);
     assertThat(PlanFile.read(samples.file("ring.conf"), samples.clock()).v()).isEqualTo(4);
   }

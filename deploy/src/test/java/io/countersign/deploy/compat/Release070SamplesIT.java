@@ -77,7 +77,7 @@ class Release070SamplesIT {
     Path ringFile = samples.file("ring.conf");
     SetupBlock setup = SetupBlock.in(ringFile).orElseThrow();
 
-    assertThat(run(samples.home(), "ceremony", "verify", transcript)).isZero();
+    assertThat(run(samples.home(), "ring", "ceremony", "verify", transcript)).isZero();
     assertThat(List.of(stored, PlanFile.read(ringFile, samples.clock())))
         .allMatch(plan -> Boolean.TRUE.equals(PlanAccess.of(plan).recommended()));
     assertThat(setup.formats()).containsExactly("openpgp", "minisign");

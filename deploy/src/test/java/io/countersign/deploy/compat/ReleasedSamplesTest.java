@@ -65,7 +65,8 @@ class ReleasedSamplesTest {
   void aBundleCombinesToAValidSignature() {
     Path document = file("later");
 
-    assertThat(run("combine", file("later.bundle"), document, "--ring", "embedded")).isZero();
+    assertThat(run("request", "combine", file("later.bundle"), document, "--ring", "embedded"))
+        .isZero();
     assertThat(
             run("verify", document, file("later.sig"), "--public-key", file("embedded-main.pem")))
         .isZero();
@@ -96,8 +97,8 @@ class ReleasedSamplesTest {
   void everyTranscriptVerifiesWithItsPlan() throws IOException {
     assertThat(list(folder.resolve("home/ceremonies")))
         .hasSize(3)
-        .allSatisfy(
-            kept -> assertThat(run("ceremony", "verify", kept.resolve("transcript"))).isZero());
+        .allSatisfy(kept ->
+            assertThat(run("ring", "ceremony", "verify", kept.resolve("transcript"))).isZero());
   }
 
   @ParameterizedTest
@@ -121,6 +122,7 @@ class ReleasedSamplesTest {
         .isZero();
     assertThat(
             run(
+                "ring",
                 "ceremony",
                 "verify",
                 resaved(original, encoding),

@@ -25,8 +25,8 @@ final class MemberChanges {
   void enrolPeople(RingPlan plan) throws IOException, InterruptedException {
     for (String device : Approvers.deciding(plan)) {
       operator.run(
-          "admin",
-          "add-agent",
+          "member",
+          "add",
           people.newcomer(device).enrolment(),
           people.newcomer(device).enrolment(),
           "--device=" + device,
@@ -38,14 +38,14 @@ final class MemberChanges {
   /** Revokes a person. Undoing the fault adds another at the same device. */
   ActiveFault revoke(Random random) throws IOException, InterruptedException {
     Approver leaving = anybody(random);
-    operator.run("admin", "revoke", leaving.name());
+    operator.run("member", "revoke", leaving.name());
     return new ActiveFault(
         List.of(leaving.device()),
         leaving.name() + " is revoked, and another person is added",
         () ->
             operator.run(
-                "admin",
-                "add-agent",
+                "member",
+                "add",
                 people.newcomer(leaving.device()).enrolment(),
                 "--device=" + leaving.device(),
                 OWN_CARDS));
@@ -54,7 +54,7 @@ final class MemberChanges {
   /** Gives a person a new card. */
   ActiveFault replaceCard(Random random) throws IOException, InterruptedException {
     Approver person = anybody(random);
-    operator.run("admin", "replace-card", people.withNewCard(person).enrolment(), OWN_CARDS);
+    operator.run("member", "replace-card", people.withNewCard(person).enrolment(), OWN_CARDS);
     return new ActiveFault(
         List.of(person.device()), person.name() + " has a new card", Undo.NOTHING);
   }

@@ -97,7 +97,7 @@ final class Restores {
         device,
         "--custodians=" + custodians.get(0).name() + "," + custodians.get(1).name(),
         "--output=" + folder);
-    List<String> restore = new ArrayList<>(List.of("restore", "--yes"));
+    List<String> restore = new ArrayList<>(List.of("backup", "restore", "--yes"));
     try (Stream<Path> files = Files.list(folder)) {
       restore.add(files.max(Path::compareTo).orElseThrow().toString());
     }
@@ -122,7 +122,7 @@ final class Restores {
       throws IOException, InterruptedException {
     // The command does not see the drill's supervisor, so it leaves the record to the next one.
     operator.run(Operator.PENDING, command);
-    operator.run("restore", "confirm");
+    operator.run("backup", "restore", "confirm");
     long end = System.nanoTime() + Operator.TIMEOUT.toNanos();
     do {
       shares.complete();

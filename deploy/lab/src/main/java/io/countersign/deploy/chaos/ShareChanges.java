@@ -37,7 +37,7 @@ final class ShareChanges {
 
   /** Refreshes keys, and returns when every device has its new shares. */
   void refresh(String keys) throws IOException, InterruptedException {
-    operator.run("admin", "refresh", keys);
+    operator.run("key", "refresh", keys);
     complete();
   }
 
@@ -63,7 +63,7 @@ final class ShareChanges {
 
   private void reshare(String keys, int threshold, List<String> devices, String... more)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("admin", "reshare", keys));
+    List<String> command = new ArrayList<>(List.of("key", "reshare", keys));
     command.add("--threshold=" + threshold);
     command.add("--devices=" + String.join(",", devices));
     command.addAll(List.of(more));
@@ -84,7 +84,7 @@ final class ShareChanges {
    */
   void complete() throws IOException, InterruptedException {
     for (List<String> keys = ring.awaitOrders(); !keys.isEmpty(); keys = ring.awaitOrders()) {
-      operator.run("admin", "refresh", keys.size() > 1 ? ALL_KEYS : keys.get(0));
+      operator.run("key", "refresh", keys.size() > 1 ? ALL_KEYS : keys.get(0));
     }
   }
 

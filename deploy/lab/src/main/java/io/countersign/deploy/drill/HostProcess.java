@@ -39,7 +39,7 @@ final class HostProcess implements AutoCloseable {
   }
 
   void start() throws IOException {
-    List<String> arguments = new ArrayList<>(List.of("drill", "devices"));
+    List<String> arguments = new ArrayList<>(List.of("lab", "drill", "devices"));
     arguments.addAll(options);
     arguments.add("--folder");
     arguments.add(folder.toString());

@@ -40,7 +40,7 @@ final class ChildProcessGroup implements ParticipantGroup {
   ChildProcessGroup(Path home, Path plan, List<String> seats, int port, Consumer<String> say) {
     this.names = String.join(",", seats);
     this.say = say;
-    List<String> arguments = new ArrayList<>(List.of("join", plan.toString()));
+    List<String> arguments = new ArrayList<>(List.of("ring", "join", plan.toString()));
     arguments.addAll(List.of("--home", home.toString()));
     arguments.addAll(List.of("--seat", names));
     arguments.addAll(List.of("--table", "127.0.0.1:" + port));

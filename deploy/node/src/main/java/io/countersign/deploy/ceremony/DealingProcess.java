@@ -55,6 +55,7 @@ public final class DealingProcess implements Dealing {
                 command(
                     HEAP,
                     List.of(
+                        "ring",
                         "ceremony",
                         "deal",
                         "--home",

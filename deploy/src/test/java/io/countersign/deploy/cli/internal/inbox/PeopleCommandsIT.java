@@ -93,13 +93,13 @@ class PeopleCommandsIT {
     assertThat(as("anna", "refuse", id, "--reason", "wrong draft")).isZero();
     assertThat(view(id).people().approved()).containsExactly("ada", "alan");
 
-    assertThat(as("ada", "withdraw", id, "--format", "json")).isZero();
+    assertThat(as("ada", "request", "withdraw", id, "--format", "json")).isZero();
 
     assertThat(view(id).people().approved()).containsExactly("alan");
     assertThat(view(id).people().declined())
         .containsExactly(new RequestView.DeclinedView("anna", "amber", true, "wrong draft"));
     assertThat(as("anna", "approve", "--yes", id)).isEqualTo(3);
-    assertThat(as("ada", "withdraw", id)).isEqualTo(3);
+    assertThat(as("ada", "request", "withdraw", id)).isEqualTo(3);
   }
 
   @Test
@@ -107,7 +107,7 @@ class PeopleCommandsIT {
     String id = submit("A second thought.");
     assertThat(as("ada", "approve", "--yes", id)).isZero();
 
-    assertThat(as("ada", "withdraw", id)).isZero();
+    assertThat(as("ada", "request", "withdraw", id)).isZero();
     assertThat(as("ada", "approve", "--yes", id)).isZero();
 
     assertThat(view(id).people().approved()).containsExactly("ada");
@@ -172,10 +172,10 @@ class PeopleCommandsIT {
     assertThat(as("ada", "inbox", prefix)).isZero();
     assertThat(as("ada", "approve", "--yes", prefix.toUpperCase(Locale.ROOT))).isZero();
     assertThat(as("alan", "approve", "--yes", prefix)).isZero();
-    assertThat(as("alan", "withdraw", prefix)).isZero();
+    assertThat(as("alan", "request", "withdraw", prefix)).isZero();
     assertThat(as("anna", "refuse", prefix, "--reason", "no")).isZero();
     assertThat(view(id).people().approved()).containsExactly("ada");
-    assertThat(run("watch", prefix, "--wait", "1s")).isEqualTo(4);
+    assertThat(run("request", "watch", prefix, "--wait", "1s")).isEqualTo(4);
     assertThat(as("ada", "approve", "--yes", "../status")).isEqualTo(1);
     assertThat(as("ada", "approve", "--yes", "0".repeat(16))).isEqualTo(2);
     assertThat(as("ada", "approve", "--yes", "0".repeat(64))).isEqualTo(2);
@@ -188,10 +188,10 @@ class PeopleCommandsIT {
     Path other = Files.writeString(folder.resolve("other"), "Another deed.");
     String output = folder.resolve("deed.sig").toString();
 
-    assertThat(run("download", prefix, "-o", output)).as("no device runs").isEqualTo(5);
-    assertThat(run("download", prefix, "--document", other.toString())).isEqualTo(6);
-    assertThat(run("cancel", prefix)).isZero();
-    assertThat(run("download", prefix, "-o", output)).isEqualTo(3);
+    assertThat(run("request", "download", prefix, "-o", output)).as("no device runs").isEqualTo(5);
+    assertThat(run("request", "download", prefix, "--document", other.toString())).isEqualTo(6);
+    assertThat(run("request", "cancel", prefix)).isZero();
+    assertThat(run("request", "download", prefix, "-o", output)).isEqualTo(3);
     assertThat(folder).isDirectoryNotContaining("glob:**.sig");
   }
 
@@ -203,7 +203,7 @@ class PeopleCommandsIT {
     assertThat(as("anna", "refuse", id, "--reason", "wrong heir")).isZero();
 
     end();
-    assertThat(run("watch", id, "--wait", "1")).as("nobody answers").isEqualTo(2);
+    assertThat(run("request", "watch", id, "--wait", "1")).as("nobody answers").isEqualTo(2);
     start();
 
     assertThat(view(id).people().approved()).containsExactly("ada");
@@ -226,9 +226,9 @@ class PeopleCommandsIT {
   void watchesUntilTheWaitIsOver() throws Exception {
     String id = submit("A lease.");
 
-    assertThat(run("watch", id, "--wait", "1")).isEqualTo(4);
-    assertThat(as("ada", "watch", "--wait", "1", "--format", "json")).isEqualTo(4);
-    assertThat(run("watch", "0".repeat(64))).isEqualTo(2);
+    assertThat(run("request", "watch", id, "--wait", "1")).isEqualTo(4);
+    assertThat(as("ada", "request", "watch", "--wait", "1", "--format", "json")).isEqualTo(4);
+    assertThat(run("request", "watch", "0".repeat(64))).isEqualTo(2);
   }
 
   private static String submit(String document) throws Exception {

@@ -20,9 +20,9 @@ class ArgumentsTest {
     assertThat(value("--format", "status", "--format", "JSON")).isEqualTo(RingOptions.Format.json);
     assertThat(value("--may", "token", "create", "ci", "--may", "Submit")).isEqualTo("submit");
     assertThat(value("--split", "up", "--split", "ON")).isEqualTo("on");
-    assertThat(value("--engine", "bench", "primitives", "--engine", "OpenSSL"))
+    assertThat(value("--engine", "lab", "bench", "primitives", "--engine", "OpenSSL"))
         .isEqualTo("openssl");
-    assertThat(value("--faults", "drill", "chaos", "--faults", "KILL,Disk-Full"))
+    assertThat(value("--faults", "lab", "drill", "chaos", "--faults", "KILL,Disk-Full"))
         .isEqualTo(List.of("kill", "disk-full"));
   }
 

@@ -193,7 +193,7 @@ class InstallCommandIT {
   private Process start(List<Process> started, String... arguments) throws Exception {
     List<String> line = new ArrayList<>(JavaCommand.java(64));
     line.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    line.addAll(List.of(Child.class.getName(), "install"));
+    line.addAll(List.of(Child.class.getName(), "release", "install"));
     line.addAll(arguments(arguments));
     Process process = new ProcessBuilder(line).start();
     started.add(process);

@@ -40,7 +40,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The {@code agent} commands on a machine that has one approvers' node and no requester. */
+/**
+ * The {@code member account} commands on a machine that has one approvers' node and no requester.
+ */
 class ConsoleAccountsIT {
   private static final TestRing MADE = TestRing.shared(2, 3);
 
@@ -117,28 +119,28 @@ class ConsoleAccountsIT {
 
   @Test
   void mistakesAreExplained() throws Exception {
-    refused("agent invite uma --device all", "node configure NODE --console URL");
+    refused("member account invite uma --device all", "node configure NODE --console URL");
     switchOn();
-    refused("agent invite uma", "either --device");
-    refused("agent invite uma --viewer --device all", "either --device");
-    refused("agent invite ../uma --viewer", "is not 1 to 32");
-    refused("agent invite uma --device nowhere", "nowhere");
-    refused("agent invite agent-1-1 --device all", "already uses the name");
-    refused("agent consent uma", "has not enrolled");
-    refused("agent erase uma --yes", "has not enrolled");
+    refused("member account invite uma", "either --device");
+    refused("member account invite uma --viewer --device all", "either --device");
+    refused("member account invite ../uma --viewer", "is not 1 to 32");
+    refused("member account invite uma --device nowhere", "nowhere");
+    refused("member account invite agent-1-1 --device all", "already uses the name");
+    refused("member account consent uma", "has not enrolled");
+    refused("member account erase uma --yes", "has not enrolled");
     assertThat(invited()).isEmpty();
   }
 
   @Test
   void anInvitationHoldsItsPlaceUntilItIsErased() throws Exception {
     switchOn();
-    run("agent invite uma --device all");
-    refused("agent invite yuri --device all", "with yuri, web alone could sign");
-    run("agent invite audit --viewer");
+    run("member account invite uma --device all");
+    refused("member account invite yuri --device all", "with yuri, web alone could sign");
+    run("member account invite audit --viewer");
     assertThat(invited()).isEqualTo(Map.of("uma", "all"));
 
-    run("agent erase uma --yes");
-    run("agent invite yuri --device all");
+    run("member account erase uma --yes");
+    run("member account invite yuri --device all");
     assertThat(invited()).isEqualTo(Map.of("yuri", "all"));
   }
 
@@ -146,7 +148,7 @@ class ConsoleAccountsIT {
   void aRestoreBringsAccountsBackSuspendedAndNoInvitation(
       @TempDir Path usb, @TempDir Path emptyHome) throws Exception {
     switchOn();
-    run("agent invite uma --device all");
+    run("member account invite uma --device all");
     String enrolment = new TestPeople(MADE).enrol("audit");
     String account =
         """

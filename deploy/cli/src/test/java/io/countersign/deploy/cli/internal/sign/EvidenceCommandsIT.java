@@ -119,7 +119,14 @@ class EvidenceCommandsIT {
     Files.write(evidence, TestEvidence.of(RING, other, AT).octets());
     Files.delete(signature);
 
-    assertThat(run("combine", evidence.toString(), file.toString(), "--home", folder.toString()))
+    assertThat(
+            run(
+                "request",
+                "combine",
+                evidence.toString(),
+                file.toString(),
+                "--home",
+                folder.toString()))
         .isEqualTo(6);
     assertThat(signature).doesNotExist();
   }
@@ -259,12 +266,19 @@ class EvidenceCommandsIT {
   void makesTheSignatureFromABundle() throws IOException {
     Files.delete(signature);
 
-    assertThat(run("combine", evidence.toString(), file.toString())).isEqualTo(0);
+    assertThat(run("request", "combine", evidence.toString(), file.toString())).isEqualTo(0);
     assertThat(Files.readAllBytes(signature)).isEqualTo(SIGNATURE.toByteArray());
-    assertThat(run("combine", evidence.toString(), file.toString(), "--ring", "0".repeat(64)))
+    assertThat(
+            run(
+                "request",
+                "combine",
+                evidence.toString(),
+                file.toString(),
+                "--ring",
+                "0".repeat(64)))
         .isEqualTo(6);
     Files.writeString(signature, "something else");
-    assertThat(run("combine", evidence.toString(), file.toString())).isEqualTo(1);
+    assertThat(run("request", "combine", evidence.toString(), file.toString())).isEqualTo(1);
     assertThat(Files.readString(signature)).isEqualTo("something else");
   }
 
@@ -273,7 +287,7 @@ class EvidenceCommandsIT {
     Files.delete(signature);
     Files.write(evidence, TestEvidence.withLiar(RING, REQUEST, AT, 1).octets());
 
-    assertThat(run("combine", evidence.toString(), file.toString())).isEqualTo(6);
+    assertThat(run("request", "combine", evidence.toString(), file.toString())).isEqualTo(6);
     assertThat(signature).doesNotExist();
   }
 

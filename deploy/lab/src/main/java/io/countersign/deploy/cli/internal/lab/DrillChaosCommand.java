@@ -260,6 +260,7 @@ final class DrillChaosCommand implements Callable<Integer> {
         JavaCommand.self(
             HEAP,
             List.of(
+                "lab",
                 "drill",
                 "chaos",
                 "--apart=" + work,
