@@ -51,7 +51,6 @@ nav:
       - guides/a-stolen-coordinator.md
       - guides/hold-a-meeting.md
   - Reference:
-      - reference/glossary.md
       - Set up:
           - setup/planning.md
           - setup/recommended-ring.md
