@@ -46,7 +46,6 @@ nav:
       - guides/sign-what-was-rebuilt.md
       - guides/upgrade.md
       - guides/back-up-and-restore.md
-      - guides/protect-a-device.md
       - guides/after-a-theft.md
       - guides/a-stolen-coordinator.md
       - guides/hold-a-meeting.md

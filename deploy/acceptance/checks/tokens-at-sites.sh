@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Follows protect-a-device.md on the combined ring, whose devices have SoftHSM tokens from birth. The ring adds a key, and signs after a reboot
+# Follows tokens.md on the combined ring, whose devices have SoftHSM tokens from birth. The ring adds a key, and signs after a reboot
 # of every site. A copy of a device's directory is useless, and its disk has none of its secrets. Two tokens are wiped, and backups
 # bring every key back.
 # Needs root, and `mvn -Pdist -DskipTests package`.
@@ -13,7 +13,7 @@
 . "$(dirname "$0")/../library/sites-tokens.sh"
 
 start_combined_ring
-page_resume "$guides/protect-a-device.md" "$tokens_are_set_up"
+page_resume "$root/deploy/docs/setup/tokens.md" "$tokens_are_set_up"
 aside make_further_key
 await_renewed
 sign_after_reboot

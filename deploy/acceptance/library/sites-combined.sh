@@ -10,7 +10,7 @@ for part in hosts-snapshot sites-typed sites-quick sites-softhsm sites-backups s
   # shellcheck source=/dev/null
   . "$(dirname "${BASH_SOURCE[0]}")/$part.sh"
 done
-# The last commands that the set-up makes needless on protect-a-device.md and back-up-and-restore.md.
+# The last commands that the set-up makes needless on tokens.md and back-up-and-restore.md.
 tokens_are_set_up='read -rsp' backups_are_set_up='backup seal'
 
 amend_ring_file() {

@@ -8,7 +8,7 @@ coordinators=3
 prepare_hosts() {
   local host
   page_read <(sed -E "s,https://(github.com|downloads.example.org),$repository_host,; s/--coordinators 3/--coordinators $coordinators/" "$guides/three-sites.md")
-  page_read "$guides/protect-a-device.md"
+  page_read "$root/deploy/docs/setup/tokens.md"
   install_once fra ams par ada ben cy dee runner vault
   for host in fra ams par; do
     install_softhsm $host

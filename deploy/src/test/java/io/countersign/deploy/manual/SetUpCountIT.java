@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 class SetUpCountIT {
   private static final Pattern PROMPT = Pattern.compile("(?m)^\\[([a-z ]+)\\]\\$ ");
 
-  private static String guide(String name) throws IOException {
-    return Files.readString(ManualIT.repositoryRoot().resolve("deploy/docs/guides/" + name));
+  private static String read(String page) throws IOException {
+    return Files.readString(ManualIT.repositoryRoot().resolve("deploy/docs/" + page));
   }
 
   /** Counts a command once for each host that its prompt names. */
@@ -22,7 +22,7 @@ class SetUpCountIT {
 
   @Test
   void theGuideCountsEveryCommand() throws IOException {
-    String page = guide("three-sites.md");
+    String page = read("guides/three-sites.md");
     int setUp = commands(page.substring(0, page.indexOf("\n## Check")));
     assertThat(setUp).isLessThanOrEqualTo(25);
     assertThat(page)
@@ -35,12 +35,13 @@ class SetUpCountIT {
 
   @Test
   void theGuideCountsTheTokensApart() throws IOException {
-    String page = guide("protect-a-device.md");
+    String page = read("setup/tokens.md");
     String section =
         page.substring(page.indexOf("## Prepare the token"), page.indexOf("## Protect a new"));
     // The set-up needs no file with the PIN. One command stands in the text, for all three sites.
     String needed =
         section.replaceAll("(?m)^.*token\\.pin.*$", "").replace("`sudo ", "\n[fra ams par]$ ");
-    assertThat(guide("three-sites.md")).contains("with SoftHSM, they take " + commands(needed));
+    assertThat(read("guides/three-sites.md"))
+        .contains("with SoftHSM, they take " + commands(needed));
   }
 }
