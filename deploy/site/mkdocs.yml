@@ -48,7 +48,6 @@ nav:
       - guides/back-up-and-restore.md
       - guides/after-a-theft.md
       - guides/a-stolen-coordinator.md
-      - guides/hold-a-meeting.md
   - Reference:
       - Set up:
           - setup/planning.md

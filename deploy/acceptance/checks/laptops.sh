@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes the 3-of-5 ring of docs/setup/laptops.md, and holds its meetings, each at new addresses: that of docs/guides/hold-a-meeting.md
+# Makes the 3-of-5 ring of docs/setup/laptops.md, and holds its meetings, each at new addresses: the one that the page shows
 # after 13 months, one without the first holder after six years, and a full one that replaces a holder. Then it verifies all evidence and logs.
 # Needs root, libfaketime and gpg. VERBOSE=1 shows all output.
 # shellcheck source=deploy/acceptance/library/laptops.sh
@@ -8,7 +8,6 @@ shopt -s extglob
 ring=.countersign/rings/master first=$'meeting start\n' later='meeting start ADDRESS'
 page_variant() { sed "s/--x509-root$/& --bits 2048/; s/--quick-generate-key/--batch --passphrase '' &/"; }
 page_read "$root/deploy/docs/setup/laptops.md"
-page_read "$root/deploy/docs/guides/hold-a-meeting.md"
 
 # on_day DATE NETWORK LAPTOP...: brings these laptops together. The first will start the meeting.
 on_day() {
