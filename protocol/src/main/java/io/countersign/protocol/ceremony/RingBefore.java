@@ -30,11 +30,13 @@ public record RingBefore(
     keys = List.copyOf(keys);
   }
 
-  /** Returns true if this is an accurate excerpt of the ring's current configuration record. */
+  /**
+   * Returns true if the ring has the quoted record, and the excerpt is also true of its current
+   * one. So a later record that changes something else, such as a policy, ends no ceremony.
+   */
   public boolean isOf(Ring ring) {
     RingRecord record = ring.record();
-    return ring.hash().hex().equals(hash)
-        && record.sequence() == sequence
+    return ring.hash(sequence).filter(quoted -> quoted.hex().equals(hash)).isPresent()
         && record.parties().containsAll(devices)
         && record.agents().containsAll(agents)
         && ring.keys().stream().map(Ring.KeySet::name).toList().equals(keys);

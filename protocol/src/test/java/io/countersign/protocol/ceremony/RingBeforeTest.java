@@ -3,6 +3,7 @@ package io.countersign.protocol.ceremony;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.testing.TestRing;
 import java.util.List;
@@ -26,6 +27,19 @@ class RingBeforeTest {
   @Test
   void anExcerptOfTheRecordIsOfIt() {
     assertThat(told.isOf(RING)).isTrue();
+  }
+
+  @Test
+  void itOutlastsOnlyRecordsThatLeaveItTrue() {
+    TestRing made = TestRing.shared(2, 3);
+    Ring later = made.freshRing();
+
+    made.take(later, RingChange.of(later).revoke("device-3"));
+    assertThat(told.devices()).extracting(RingRecord.PartyEntry::name).doesNotContain("device-3");
+    assertThat(told.isOf(later)).isTrue();
+
+    made.take(later, RingChange.of(later).revoke(told.agents().getFirst().name()));
+    assertThat(told.isOf(later)).isFalse();
   }
 
   @Test

@@ -1,13 +1,13 @@
 package io.countersign.deploy.ceremony;
 
 import io.countersign.deploy.local.JavaCommand;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +22,10 @@ import java.util.function.Consumer;
 final class ChildProcessGroup implements ParticipantGroup {
   private static final int HEAP = 160;
   private static final int MAX_FAILURES = 10;
+
+  /** How often the child may report the same failure, which further restarts will hardly cure. */
+  private static final int MAX_ALIKE = 3;
+
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -45,7 +49,8 @@ final class ChildProcessGroup implements ParticipantGroup {
     arguments.addAll(List.of("--seat", names));
     arguments.addAll(List.of("--table", "127.0.0.1:" + port));
     arguments.add("--until-input-ends");
-    this.command = JavaCommand.brief(HEAP, arguments);
+    this.command = new ArrayList<>(JavaCommand.brief(HEAP, arguments));
+    command.add(1, ChildErrors.JAVA_OPTION);
     Threads.start("seats-" + seats.get(0), this::supervise);
   }
 
@@ -56,27 +61,29 @@ final class ChildProcessGroup implements ParticipantGroup {
 
   private void supervise() {
     try {
-      for (int failures = 0; failures < MAX_FAILURES; failures++) {
-        Optional<Process> process = start();
-        if (process.isEmpty()) {
-          return;
-        }
+      List<String> causes = new ArrayList<>();
+      for (Optional<Process> process = start(); process.isPresent(); process = start()) {
+        ChildErrors errors = new ChildErrors(process.get(), say);
         int exit = process.get().waitFor();
         if (exit == 0) {
           over.complete(true);
           return;
         }
-        if (!isClosed()) {
-          say.accept("the process of " + names + " ended with " + exit + " and is started again");
-          TimeUnit.MILLISECONDS.sleep(PAUSE.toMillis());
+        if (isClosed()) {
+          return;
         }
+        String cause = errors.cause();
+        causes.add(cause);
+        if (causes.size() == MAX_FAILURES
+            || (exit < ChildErrors.SIGNALLED
+                && Collections.frequency(causes, cause) == MAX_ALIKE)) {
+          throw new IOException(
+              "the process of %s keeps failing: %s. Fix that, and repeat the command"
+                  .formatted(names, cause));
+        }
+        say.accept("the process of %s is started again: %s".formatted(names, cause));
+        TimeUnit.MILLISECONDS.sleep(PAUSE.toMillis());
       }
-      over.completeExceptionally(
-          new IOException(
-              "the process of "
-                  + names
-                  + " keeps failing, see above: fix the cause and run the same command to"
-                  + " resume"));
     } catch (IOException e) {
       over.completeExceptionally(e);
     } catch (InterruptedException e) {
@@ -91,7 +98,7 @@ final class ChildProcessGroup implements ParticipantGroup {
     Process process =
         new ProcessBuilder(command).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
     running = Optional.of(process);
-    Threads.start("seats-output", () -> forward(process));
+
     answer.ifPresent(line -> writeLine(process, line));
     return running;
   }
@@ -129,17 +136,6 @@ final class ChildProcessGroup implements ParticipantGroup {
           .destroyForcibly()
           .onExit()
           .join();
-    }
-  }
-
-  /** Passes the process's standard error to the caller, which decides how much of it to show. */
-  private void forward(Process process) {
-    try (BufferedReader lines = process.errorReader(StandardCharsets.UTF_8)) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        say.accept(line);
-      }
-    } catch (IOException e) {
-      // Destroying the process closes the stream.
     }
   }
 }

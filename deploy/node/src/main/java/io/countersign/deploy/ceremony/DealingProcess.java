@@ -64,18 +64,15 @@ public final class DealingProcess implements Dealing {
                         ring,
                         "--seat",
                         lead)))
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
-    try (OutputStream input = process.getOutputStream()) {
-      input.write(Json.write(new Task(task.board().texts())));
-      input.write('\n');
-      input.flush();
+    ChildErrors errors = new ChildErrors(process, System.err::println);
+    try {
+      send(task, process.getOutputStream());
       // A read ignores interrupts, and a stopped ceremony must end its dealer at once.
       FutureTask<byte[]> answer = new FutureTask<>(process.getInputStream()::readAllBytes);
       Threads.start("dealer-output", answer);
-      int exit = process.waitFor();
-      if (exit != 0) {
-        throw new IOException("the dealer process ended with exit code " + exit);
+      if (process.waitFor() != 0) {
+        throw new IOException("the dealer process failed: " + errors.cause());
       }
       Result result = result(answer.get());
       return result.fault().isEmpty()
@@ -88,10 +85,21 @@ public final class DealingProcess implements Dealing {
     }
   }
 
+  private static void send(SeatTask task, OutputStream input) {
+    try {
+      input.write(Json.write(new Task(task.board().texts())));
+      input.write('\n');
+      input.flush();
+    } catch (IOException e) {
+      // The child has ended, and its own failure says why.
+    }
+  }
+
   /** Returns the command line for a process that will hold a whole key. */
   static List<String> command(int heapMegabytes, List<String> arguments) {
     List<String> command = new ArrayList<>(JavaCommand.self(heapMegabytes, arguments));
     command.addAll(1, SecretProcess.JAVA_OPTIONS);
+    command.add(1, ChildErrors.JAVA_OPTION);
     return command;
   }
 

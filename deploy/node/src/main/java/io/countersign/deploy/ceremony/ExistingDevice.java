@@ -54,8 +54,8 @@ final class ExistingDevice implements SeatParty {
    * @param place marker directory that exists once the shares are installed
    * @param begins true if the device has sent nothing yet; the configuration may change later in
    *     the ceremony
-   * @throws CeremonyException {@code ceremony:record} if, at the start, the device's current
-   *     configuration record differs from the plan's hash or excerpt
+   * @throws CeremonyException {@code ceremony:record} if, at the start, the plan's excerpt is not
+   *     true of the device's records
    */
   static ExistingDevice open(
       Plan plan, NodeConfig config, Path made, Path place, boolean begins, Clock clock)
@@ -67,13 +67,11 @@ final class ExistingDevice implements SeatParty {
       throw new CeremonyException(
           "ceremony:record",
           config.node(),
-          "it is at configuration record %d with hash %s, but the plan is for record %d with hash %s, or misquotes it:"
-                  .formatted(
-                      ring.sequence(),
-                      ring.hash().hex(),
-                      plan.before().sequence(),
-                      plan.before().hash())
-              + " let the device catch up, or create a new plan");
+          ring.sequence() < plan.before().sequence()
+              ? "it is at record %d, and the plan is for record %d: start its node, so that it catches up"
+                  .formatted(ring.sequence(), plan.before().sequence())
+              : "its record %d does not match what the plan quotes of record %d: have the administrator repeat 'countersign key add', which makes a new plan"
+                  .formatted(ring.sequence(), plan.before().sequence()));
     }
     if (Files.notExists(place)) {
       PrivateFiles.folder(made);

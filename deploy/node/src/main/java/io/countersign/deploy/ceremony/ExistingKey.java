@@ -195,16 +195,13 @@ public final class ExistingKey {
             file + " is a pipe or a directory, and a ceremony reads it twice: name a regular file");
       }
     }
-    Process process =
-        new ProcessBuilder(DealingProcess.command(HEAP, words))
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
+    Process process = new ProcessBuilder(DealingProcess.command(HEAP, words)).start();
+    ChildErrors errors = new ChildErrors(process, System.err::println);
     try {
       process.getOutputStream().close();
       byte[] answer = process.getInputStream().readAllBytes();
-      int exit = process.waitFor();
-      if (exit != 0) {
-        throw new IOException(existing.file() + " could not be read, see above");
+      if (process.waitFor() != 0) {
+        throw new IOException(existing.file() + " could not be read: " + errors.cause());
       }
       return Json.read("ceremony:import", answer, View.class);
     } finally {

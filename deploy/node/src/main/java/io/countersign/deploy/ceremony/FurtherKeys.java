@@ -50,11 +50,20 @@ public final class FurtherKeys {
    */
   public Plan plan(Path file) throws IOException {
     Optional<Plan> begun = CeremonyFolder.of(home, ring.name()).known().filter(Plan::addsKeys);
-    return FurtherKeysReader.read(
-        file,
-        ring,
-        begun.map(Plan::nonce).orElseGet(PlanFile::nonce),
-        begun.map(plan -> Instant.ofEpochSecond(plan.issued())).orElseGet(clock::instant));
+    Plan wanted =
+        FurtherKeysReader.read(
+            file,
+            ring,
+            begun.map(Plan::nonce).orElseGet(PlanFile::nonce),
+            begun.map(plan -> Instant.ofEpochSecond(plan.issued())).orElseGet(clock::instant));
+    return begun.filter(plan -> plan.before().isOf(ring) && dealAlike(plan, wanted)).orElse(wanted);
+  }
+
+  private static boolean dealAlike(Plan one, Plan other) {
+    return one.keys().equals(other.keys())
+        && one.lead().equals(other.lead())
+        && one.seats().equals(other.seats())
+        && one.agents().equals(other.agents());
   }
 
   /**

@@ -9,6 +9,7 @@ import io.countersign.admin.internal.setup.ceremony.Table;
 import io.countersign.deploy.ceremony.ExistingKey;
 import io.countersign.deploy.ceremony.FurtherKeys;
 import io.countersign.deploy.ceremony.TranscriptFile;
+import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.keyfile.internal.KeyLocation;
 import io.countersign.deploy.local.PrivateFiles;
@@ -52,6 +53,9 @@ public final class KeyDealing {
     Ring ring();
 
     void progress(String line);
+
+    /** Brings {@link #ring} up to date. */
+    void fetch() throws IOException, InterruptedException;
 
     /** Plans the keys for the ring as it is now. */
     Plan plan() throws IOException;
@@ -190,21 +194,46 @@ public final class KeyDealing {
    * @param dealt receives the transcript of a ceremony that has just ended
    */
   public Outcome deal(Consumer<Path> dealt) throws IOException, InterruptedException {
-    Path transcript = before.transcript().read().map(Path::of).filter(Files::exists).orElse(null);
-    if (transcript != null && isForOtherDevices(transcript)) {
+    Optional<Path> earlier = before.transcript().read().map(Path::of).filter(Files::exists);
+    Path transcript = earlier.isPresent() ? earlier.get() : dealAnew(dealt);
+    while (isForOtherDevices(transcript)) {
       ceremony.progress(
           "the ring's devices have changed since the keys were dealt, so they are dealt again");
-      transcript = null;
-    }
-    if (transcript == null) {
-      transcript = ceremony.run();
-      // At once: without the note, a repeated command deals a second set of shares.
-      before.transcript().write(transcript.toAbsolutePath().toString());
-      dealt.accept(transcript);
+      transcript = dealAnew(dealt);
     }
     Outcome made = ceremony.outcomeOf(transcript);
     before.remember(made.further());
     return made;
+  }
+
+  private Path dealAnew(Consumer<Path> dealt) throws IOException, InterruptedException {
+    Path transcript = runCeremony();
+    // At once: without the note, a repeated command deals a second set of shares.
+    before.transcript().write(transcript.toAbsolutePath().toString());
+    dealt.accept(transcript);
+    // The record that adds the keys must follow those that landed during the ceremony.
+    ceremony.fetch();
+    return transcript;
+  }
+
+  /** Runs the ceremony, and again if it fails while the ring changes, which outdates a plan. */
+  private Path runCeremony() throws IOException, InterruptedException {
+    while (true) {
+      long planned = ceremony.ring().sequence();
+      try {
+        return ceremony.run();
+      } catch (IOException failure) {
+        try {
+          ceremony.fetch();
+        } catch (IOException | ApiException unknown) {
+          failure.addSuppressed(unknown);
+        }
+        if (ceremony.ring().sequence() == planned) {
+          throw failure;
+        }
+        ceremony.progress("the ring has changed during the ceremony, so it is run again");
+      }
+    }
   }
 
   /** Returns true if the description now stands for other devices than got the shares. */
@@ -337,6 +366,11 @@ public final class KeyDealing {
     }
 
     @Override
+    public void fetch() throws IOException, InterruptedException {
+      updater.fetch();
+    }
+
+    @Override
     public Plan plan() throws IOException {
       return further.plan(file);
     }
@@ -365,8 +399,9 @@ public final class KeyDealing {
           && !Sodium.isUsable()) {
         throw new AdminException(Reason.LOCAL, Sodium.MISSING);
       }
-      CeremonyFailure.requireNone(further.deal(plan));
-      return further.transcript(plan);
+      Plan local = table.plan(file);
+      CeremonyFailure.requireNone(further.deal(local));
+      return further.transcript(local);
     }
 
     @Override

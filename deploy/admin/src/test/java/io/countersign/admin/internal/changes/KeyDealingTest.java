@@ -39,6 +39,12 @@ class KeyDealingTest {
   private int ceremonies;
   private String diesAt = "";
 
+  /** Changes that land during the next ceremony, and that the command learns only by fetching. */
+  private final List<RingChange> landing = new ArrayList<>();
+
+  private final List<RingChange> unfetched = new ArrayList<>();
+  private int failingCeremonies;
+
   private static final class Death extends RuntimeException {}
 
   /** Its transcript holds only the plan. */
@@ -54,6 +60,12 @@ class KeyDealingTest {
     }
 
     @Override
+    public void fetch() {
+      unfetched.forEach(change -> MADE.take(ring, change));
+      unfetched.clear();
+    }
+
+    @Override
     public Plan plan() {
       return FurtherKeysReader.read(description, ring, "0".repeat(32), Instant.now());
     }
@@ -61,6 +73,11 @@ class KeyDealingTest {
     @Override
     public Path run() throws IOException {
       reach("ceremony");
+      unfetched.addAll(landing);
+      landing.clear();
+      if (failingCeremonies-- > 0) {
+        throw new IOException("a device refuses the plan");
+      }
       Path transcript = folder.resolve("transcript-" + ++ceremonies);
       PrivateFiles.create(transcript, plan().octets());
       return transcript;
@@ -207,5 +224,29 @@ class KeyDealingTest {
     MADE.take(ring, RingChange.of(ring).revoke("device-3"));
 
     assertThat(deal()).isEqualTo("transcript-1");
+  }
+
+  @Test
+  void aCeremonyThatARecordBreaksIsRunAgain() throws Exception {
+    landing.add(RingChange.of(ring).revoke("device-3"));
+    failingCeremonies = 1;
+
+    assertThat(deal()).isEqualTo("transcript-1");
+    assertThat(said).singleElement().asString().contains("ring has changed");
+  }
+
+  @Test
+  void aCeremonyThatFailsByItselfIsNot() {
+    failingCeremonies = 1;
+
+    assertThatThrownBy(this::deal).hasMessage("a device refuses the plan");
+  }
+
+  @Test
+  void keysAreDealtAgainIfOneOfTheirDevicesLeftDuringTheCeremony() throws Exception {
+    landing.add(RingChange.of(ring).revoke("device-3"));
+
+    assertThat(deal()).isEqualTo("transcript-2");
+    assertThat(ring.revokes("device-3")).isTrue();
   }
 }

@@ -105,7 +105,8 @@ final class TokenProcess {
     } catch (ExecutionException | EOFException e) {
       throw new TokenException(
           TokenProblem.FAILED,
-          "the process that calls " + token.module() + " ended without an answer");
+          "the process that calls %s ended without an answer%s: check that this library works, as with pkcs11-tool --module"
+              .formatted(token.module(), exitOf(child)));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while waiting for the token");
@@ -113,6 +114,12 @@ final class TokenProcess {
       child.toHandle().destroyForcibly(); // The process's own method could wait for its streams.
       Arrays.fill(output, (byte) 0);
     }
+  }
+
+  /** Only the exit code is told, because a library may print secrets. */
+  private static String exitOf(Process child) {
+    Process ended = child.onExit().completeOnTimeout(child, 1, TimeUnit.SECONDS).join();
+    return ended.isAlive() ? "" : " (exit code " + ended.exitValue() + ")";
   }
 
   /** Starts the child in this process's directory, on which a library's settings may depend. */

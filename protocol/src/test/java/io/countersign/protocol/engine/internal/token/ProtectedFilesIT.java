@@ -117,7 +117,7 @@ class ProtectedFilesIT {
     Token dying = new Token(token.module(), Map.of(), "k", Map.of("JAVA_TOOL_OPTIONS", "-Xnone"));
     assertThatThrownBy(
             () -> new TokenProcess(TokenProcess::start, dying, SECRET, "", "").key(false))
-        .hasMessageContaining("without an answer");
+        .hasMessageContaining("without an answer (exit code 1)");
 
     Files.delete(hsm.resolve("conf"));
     assertThat(new ProcessBuilder("mkfifo", hsm.resolve("conf").toString()).start().waitFor())

@@ -16,6 +16,8 @@ import io.countersign.protocol.ceremony.internal.Laptop;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.record.RingSites;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -44,10 +46,7 @@ public record KeyTable(Path home, Ring ring, Endpoint listen, Clock clock, Liste
    */
   public boolean isNeededFor(Plan plan, boolean allowed) {
     RingFolder here = folder().ring();
-    List<Plan.Seat> absent =
-        plan.seats().stream()
-            .filter(seat -> Files.notExists(here.node(seat.name()).config()))
-            .toList();
+    List<Plan.Seat> absent = absent(plan);
     for (Plan.Seat device : absent) {
       if (!here.nodeNames().isEmpty() && device.address().startsWith("127.0.0.1:")) {
         throw new AdminException(
@@ -80,7 +79,7 @@ public record KeyTable(Path home, Ring ring, Endpoint listen, Clock clock, Liste
    * Returns the plan for a file of keys. An unfinished ceremony is resumed if it fits, and
    * otherwise ended, which is safe because no record lists its keys yet.
    */
-  Plan plan(Path file) throws IOException, InterruptedException {
+  public Plan plan(Path file) throws IOException, InterruptedException {
     FurtherKeys further = new FurtherKeys(home, ring, listener::progress, clock);
     Plan wanted = further.plan(file);
     Optional<Plan> begun = folder().known().filter(Plan::addsKeys);
@@ -94,8 +93,8 @@ public record KeyTable(Path home, Ring ring, Endpoint listen, Clock clock, Liste
     }
     end(begun.get(), obstacle.get());
     listener.progress(
-        "the earlier ceremony is ended, because %s. This is a new one, with new commands"
-            .formatted(obstacle.get()));
+        "the earlier ceremony is ended, because %s. This is a new one%s"
+            .formatted(obstacle.get(), absent(wanted).isEmpty() ? "" : ", with new commands"));
     return further.plan(file);
   }
 
@@ -113,15 +112,28 @@ public record KeyTable(Path home, Ring ring, Endpoint listen, Clock clock, Liste
   }
 
   private void end(Plan begun, String reason) throws IOException, InterruptedException {
+    boolean isLocal = absent(begun).isEmpty();
+    InetSocketAddress socket =
+        isLocal ? new InetSocketAddress(InetAddress.getLoopbackAddress(), 0) : Table.socket(listen);
     try {
-      TableRun.withdraw(home, folder(), Table.socket(listen), reason, listener::progress, clock);
+      TableRun.withdraw(home, folder(), socket, reason, listener::progress, clock);
     } catch (CeremonyException e) {
       if (!e.fault().check().equals("ceremony:concluded")) {
         throw e;
       }
       // Only its transcript is left to archive.
-      CeremonyFailure.requireNone(table(begun).relay(address -> {}));
+      CeremonyFailure.requireNone(
+          isLocal
+              ? new FurtherKeys(home, ring, line -> {}, clock).deal(begun)
+              : table(begun).relay(address -> {}));
     }
+  }
+
+  /** Returns the plan's devices that this home lacks. */
+  private List<Plan.Seat> absent(Plan plan) {
+    return plan.seats().stream()
+        .filter(seat -> Files.notExists(folder().ring().node(seat.name()).config()))
+        .toList();
   }
 
   private void invite(Plan plan, Endpoint table) {

@@ -10,6 +10,7 @@ import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.testing.TestPorts;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
@@ -71,6 +72,24 @@ class KeyTableIT {
 
     assertThat(second.nonce()).isNotEqualTo(first.nonce());
     assertThat(said).anyMatch(line -> line.contains("because it was for other keys"));
+    open(second).close();
+  }
+
+  @Test
+  void resumesAfterARecordUnlessThatChangesWhoTakesPart() throws Exception {
+    Plan first = plan("first");
+    open(first).close();
+
+    MADE.take(
+        ring,
+        RingChange.of(ring)
+            .renew(TestRing.REQUESTER, TestRing.freshCertificate(TestRing.REQUESTER), false));
+    assertThat(plan("first")).isEqualTo(first);
+
+    MADE.take(ring, RingChange.of(ring).revoke("device-3"));
+    Plan second = plan("first");
+    assertThat(second.seats()).extracting(Plan.Seat::name).containsExactly("device-1", "device-2");
+    assertThat(said).anyMatch(line -> line.contains("because the ring has changed"));
     open(second).close();
   }
 
