@@ -334,7 +334,7 @@ groups:
         annotations:
           summary: '{{ $value }} requests wait in the queue {{ $labels.queue }}.'
           description: 'Look for slow or missing devices and agents, or for a requester who sends too much.'
-          manual: setup/coordinators.md#limits
+          manual: operate/operating.md#capacity
 
       - alert: CountersignOpenRequestsNearLimit
         expr: max by (cluster) (countersign_requests_open) > 8000
