@@ -248,7 +248,7 @@ groups:
         annotations:
           summary: 'Heartbeat source {{ $labels.source }} is not heard by {{ $value }} of its devices.'
           description: 'Start it, or check its network and its clock, before further sources fail.'
-          manual: setup/heartbeats.md#what-counts-as-a-heartbeat
+          manual: reference/codes.md#codes-of-heartbeats-and-satellites
 
       - alert: CountersignHeartbeatsMissing
         # The silence of a device that does not answer is only an estimate.
@@ -262,7 +262,7 @@ groups:
         annotations:
           summary: 'Device {{ $labels.node }} has heard too few heartbeat sources for {{ $value | humanizeDuration }}.'
           description: 'Check that the sources run, that their datagrams arrive, and that the clocks agree.'
-          manual: setup/heartbeats.md#what-counts-as-a-heartbeat
+          manual: reference/codes.md#codes-of-heartbeats-and-satellites
 
       - alert: CountersignErasurePending
         # Also for a device that does not answer, since it may be running behind a broken link.
