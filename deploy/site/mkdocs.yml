@@ -31,102 +31,101 @@ nav:
       - start/concepts.md
       - start/tutorial.md
       - start/comparison.md
-      - start/security.md
       - start/what-is-tested.md
-  - Guides:
+  - Security:
+      - start/security.md
+      - cryptography.md
+  - Set up:
       - guides/three-sites.md
+      - setup/recommended-ring.md
+      - setup/plain-ring.md
+      - setup/plain-trial.md
+      - setup/planning.md
+      - setup/installing.md
+      - setup/containers.md
+      - setup/client.md
+      - setup/tokens.md
+      - setup/ceremony.md
+      - setup/coordinators.md
+      - reference/postgresql.md
+      - reference/interim-coordinator.md
+      - setup/heartbeats.md
+      - setup/laptops.md
+  - Sign:
+      - sign/how-to-sign.md
       - guides/sign-a-release-from-ci.md
       - guides/sign-the-indexes.md
-      - guides/ssh-certificates.md
-      - guides/root-ca-and-acme.md
       - guides/sign-packages.md
+      - sign/signing.md
+      - sign/signature-formats.md
+      - sign/ed25519.md
       - guides/move-an-openpgp-key.md
-      - guides/encrypt-application-data.md
-      - guides/acme-at-three-sites.md
+      - sign/openpgp.md
+      - sign/existing-tools.md
+      - sign/in-place-of-gpg.md
       - guides/sign-what-was-rebuilt.md
-      - guides/upgrade.md
+      - sign/rebuilders.md
+      - sign/evidence.md
+      - recipes/apt-repository.md
+      - recipes/maven-release.md
+      - recipes/git-tag.md
+      - recipes/windows-binary.md
+      - recipes/container-image.md
+      - recipes/jwt.md
+  - Certificates:
+      - guides/root-ca-and-acme.md
+      - guides/acme-at-three-sites.md
+      - sign/ca.md
+      - sign/acme.md
+      - guides/ssh-certificates.md
+      - sign/ssh-certificates.md
+      - recipes/offline-root-ca.md
+      - recipes/caddy.md
+  - Approve and administer:
+      - approve/approving.md
+      - approve/console.md
+      - approve/cards.md
+      - approve/delegation.md
+      - administer/administration.md
+      - administer/people.md
+      - administer/keys.md
+      - administer/devices.md
+      - administer/nodes.md
+  - Operate and recover:
+      - operate/operating.md
+      - operate/protections.md
+      - operate/monitoring.md
+      - operate/notifications.md
+      - operate/performance.md
       - guides/back-up-and-restore.md
+      - operate/backups.md
+      - operate/pausing.md
+      - operate/recovery.md
       - guides/after-a-theft.md
       - guides/a-stolen-coordinator.md
-  - Reference:
-      - Set up:
-          - setup/planning.md
-          - setup/recommended-ring.md
-          - setup/plain-ring.md
-          - setup/plain-trial.md
-          - setup/laptops.md
-          - setup/installing.md
-          - setup/tokens.md
-          - setup/containers.md
-          - setup/client.md
-          - setup/ceremony.md
-          - setup/coordinators.md
-          - reference/postgresql.md
-          - reference/interim-coordinator.md
-          - setup/heartbeats.md
-      - Sign:
-          - sign/how-to-sign.md
-          - sign/signing.md
-          - sign/signature-formats.md
-          - sign/openpgp.md
-          - sign/existing-tools.md
-          - sign/ca.md
-          - sign/acme.md
-          - sign/in-place-of-gpg.md
-          - sign/ed25519.md
-          - sign/ssh-certificates.md
-          - sign/rebuilders.md
-          - sign/evidence.md
-      - Approve:
-          - approve/approving.md
-          - approve/console.md
-          - approve/cards.md
-          - approve/delegation.md
-      - Administer:
-          - administer/administration.md
-          - administer/people.md
-          - administer/keys.md
-          - administer/devices.md
-          - administer/nodes.md
-      - Operate:
-          - operate/operating.md
-          - operate/protections.md
-          - operate/monitoring.md
-          - operate/notifications.md
-          - operate/backups.md
-          - operate/pausing.md
-          - operate/recovery.md
-          - operate/upgrading.md
-          - operate/older-rings.md
-          - reference/release-notes.md
-          - operate/performance.md
-      - Service and releases:
-          - service/service.md
-          - service/service-policy.md
-          - service/service-operators.md
-          - service/releases.md
-      - Recipes:
-          - recipes/offline-root-ca.md
-          - recipes/caddy.md
-          - recipes/apt-repository.md
-          - recipes/maven-release.md
-          - recipes/git-tag.md
-          - recipes/windows-binary.md
-          - recipes/container-image.md
-          - recipes/jwt.md
-      - Interfaces and specifications:
-          - reference/cli.md
-          - reference/configuration.md
-          - reference/environment.md
-          - reference/ci-jobs.md
-          - reference/signing-list.md
-          - reference/api.md
-          - reference/codes.md
-          - reference/timeouts.md
-          - reference/formats.md
-          - reference/audit-log.md
-          - cryptography.md
-          - reference/dependencies.md
+  - Upgrade:
+      - guides/upgrade.md
+      - operate/upgrading.md
+      - operate/older-rings.md
+      - reference/release-notes.md
+  - Crypto service:
+      - guides/encrypt-application-data.md
+      - service/service.md
+      - service/service-policy.md
+      - service/service-operators.md
+      - service/releases.md
+  - Formats and interfaces:
+      - reference/cli.md
+      - reference/configuration.md
+      - reference/environment.md
+      - reference/ci-jobs.md
+      - reference/signing-list.md
+      - reference/api.md
+      - reference/codes.md
+      - reference/timeouts.md
+      - reference/formats.md
+      - reference/audit-log.md
+      - reference/dependencies.md
   - Develop:
       - develop/java-client.md
       - develop/architecture.md
