@@ -45,7 +45,7 @@ verifies_the_list() {
 takes_names_as_windows_writes_them() {
   says '[45]' 'people 0 of 2' windows sign 'dist\*.txt' --as openpgp -o "out\\" --wait 0
   must test -d out
-  says 1 'is a directory: name a file' windows connection --output "new\\"
+  says 1 'is a directory: name a file' windows member connection --output "new\\"
   absent new
   says 1 'dist.\*.msi matches no file' windows sign 'dist\*.msi' --as openpgp
   says 1 '\*.crd matches no file' windows inbox --pin-file '*.crd'

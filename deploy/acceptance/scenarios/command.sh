@@ -6,13 +6,9 @@ set -euo pipefail
 # These serve, read their input, depend on their process, or would stay logged in to a token.
 needs_a_process() {
   [ -z "${COLD:-}" ] && [ "$PWD" = "$COMMAND_DIRECTORY" ] || return 0
-  case "$1 ${2:-} ${3:-}" in
-    'serve '* | 'member account consent') return 0 ;;
-    'ring ceremony '* | 'lab '?*' '*) shift ;;
-  esac
-  case "$1 ${2:-}" in
-    'up '* | 'demo '* | 'drill '* | 'console '* | 'pkcs11 '* | 'timestamp '* | 'node run' | 'node update' | 'agent consent') return 0 ;;
-    'ceremony run' | 'ceremony resume' | 'ceremony table' | 'ceremony rehearse') return 0 ;;
+  case "$* " in
+    'up '* | 'demo '* | 'serve '* | 'lab drill '* | 'node run '* | 'node update '* | 'member account consent '*) return 0 ;;
+    'ring ceremony run '* | 'ring ceremony resume '* | 'ring ceremony table '* | 'ring ceremony rehearse '*) return 0 ;;
   esac
   case " $* ${COUNTERSIGN_CARD:-} " in
     *' - '* | *' /dev/'* | *' --table '* | *pkcs11:*) return 0 ;;

@@ -180,7 +180,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Access token {{ $labels.token }} of {{ $labels.requester }} {{ if lt $value 0.0 }}has expired{{ else }}expires in {{ $value | humanizeDuration }}{{ end }}.'
-          description: 'Run "countersign member token create" with a new name, and then "token end" for this one.'
+          description: 'Run "countersign member token create" with a new name, and then "countersign member token end" for this one.'
           manual: reference/api.md#access-tokens
 
       - alert: CountersignCrlExpiring

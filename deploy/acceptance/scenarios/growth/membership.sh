@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # One coordinator after another is moved, gets new keys or is exchanged, and all get new certificates. No request is lost.
-approved request grant --count 500 --valid 1d
+approved request grant --count 500 --valid-for 1d
 start_load --grant
 
 moved=$(coordinators_that serves)

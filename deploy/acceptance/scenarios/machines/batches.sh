@@ -8,7 +8,7 @@ must cs sign a.txt b.txt c.bin --evidence
 for name in a.txt b.txt c.bin; do verifies $name; done
 says 0 'batch' cs verify c.bin c.bin.sig --evidence c.bin.evidence --require key=main
 
-grant=$(cs request grant --count 2 --valid 1h 2>said)
+grant=$(cs request grant --count 2 --valid-for 1h 2>said)
 must cs sign one.txt --grant "$grant" --evidence
 says 0 'grant' cs verify one.txt one.txt.sig --evidence one.txt.evidence --require key=main
 says 0 'may sign unseen documents with key main, 1 of 2 used' cs status
@@ -21,10 +21,10 @@ must cs sign one.txt --grant "$grant" --output again.sig
 must cmp one.txt.sig again.sig
 says 0 'used-up' cs request grant list
 says 0 'its requester ended it' cs request grant end "${grant:0:12}"
-says 0 'its requester cancelled it' cs request cancel "$(cs request grant --count 1 --valid 1h 2>said)"
+says 0 'its requester cancelled it' cs request cancel "$(cs request grant --count 1 --valid-for 1h 2>said)"
 says 3 'its requester ended it' cs sign one.txt --grant "$grant" --output late.sig
 absent three.txt.sig late.sig
 # A partly finished command goes on under the next grant.
 partly=(cs sign one.txt two.txt --as openpgp --evidence --grant)
-says 3 'used up' "${partly[@]}" "$(cs request grant --count 1 --valid 1h 2>said)"
-says 0 'one.txt was already signed' "${partly[@]}" "$(cs request grant --count 1 --valid 1h 2>said)"
+says 3 'used up' "${partly[@]}" "$(cs request grant --count 1 --valid-for 1h 2>said)"
+says 0 'one.txt was already signed' "${partly[@]}" "$(cs request grant --count 1 --valid-for 1h 2>said)"

@@ -5,11 +5,11 @@ for name in a b c one two three four; do echo "$name, $(next document)" >$name.t
 cs key public nightly >nightly.pem
 says 3 'use a batch' cs request grant --key main --count 2
 
-grant=$(ask request grant --key nightly --count 3 --valid 2h)
+grant=$(ask request grant --key nightly --count 3 --valid-for 2h)
 says 0 grant at ada approve "$grant" --yes
 says 3 'not approved' cs sign one.txt --key nightly --grant
 says 0 grant at cy approve "$grant" --yes
-says 0 "$grant" cs request grant --key nightly --count 3 --valid 2h
+says 0 "$grant" cs request grant --key nightly --count 3 --valid-for 2h
 must cs sign one.txt --key nightly --grant
 
 batch=$(ask sign a.txt b.txt c.txt)

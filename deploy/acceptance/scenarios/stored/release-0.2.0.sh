@@ -8,9 +8,9 @@ must cs up --one-process --service --wait 600
 must at cy approve "$(cat waiting.id)" --for dee --yes
 must cs request download "$(cat waiting.id)" --output waiting.sig --wait "$limit"
 for request in waiting-batch claims; do approve "$(cat $request.id)" bo; done
-must cs sign third fourth --valid 168 --wait "$limit"
+must cs sign third fourth --valid-for 168 --wait "$limit"
 for file in waiting third fourth; do verifies $file; done
-must cs sign claims --as jws --valid 168 --wait "$limit"
+must cs sign claims --as jws --valid-for 168 --wait "$limit"
 
 # The grant has one use left.
 signs --grant "$(cat grant.id)"

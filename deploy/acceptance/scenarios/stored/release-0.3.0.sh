@@ -7,7 +7,7 @@ run_node acme "$countersign" serve acme --open --listen 127.0.0.1:20743
 # Ada has approved this. The node stores no piece of eve's key, so both delegates sign.
 says 4 'bo has signed, but must do so again' at cy approve "$(cat waiting.id)" --for eve --yes
 must at bo approve "$(cat waiting.id)" --for eve --yes
-must cs sign waiting --key ed --valid 168 --note 'Release 2.5' --evidence --wait "$limit"
+must cs sign waiting --key ed --valid-for 168 --note 'Release 2.5' --evidence --wait "$limit"
 verifies_ed25519 waiting team-ed.pem
 says 0 'comment from ada: "Looks right"' cs verify waiting waiting.sig --evidence waiting.evidence --require key=ed
 signs --home runner

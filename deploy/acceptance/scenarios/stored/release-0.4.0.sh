@@ -6,7 +6,7 @@ run_node acme "$countersign" serve acme --listen 127.0.0.1:20843
 
 # Ada has approved this.
 approve "$(cat waiting.id)" bo
-must cs sign waiting --key ed --valid 168 --wait "$limit"
+must cs sign waiting --key ed --valid-for 168 --wait "$limit"
 verifies_ed25519 waiting team-ed.pem
 
 old=$(cs verify old old.sig --evidence old.evidence --require key=main | sed -n 's/.*: request \([0-9a-f]\{64\}\).*/\1/p')

@@ -10,7 +10,8 @@ must cs up --one-process --wait 600
 folders=(waiting/{main-{raw,rpm-batch,authenticode},ed-{openpgp-batch,minisign}})
 [ -z "${FULL:-}" ] || folders=(waiting/*)
 for folder in "${folders[@]}"; do
-  read -ra words <"$folder/command"
+  # The freezing script noted each command as it typed it for that release.
+  read -ra words < <(sed 's/ --valid / --valid-for /' "$folder/command")
   copy=${words[1]}
   [[ $folder != *-batch ]] || copy=dist
   must at bo approve "$(cat "$folder/id")" --document "$copy" --signed-text Widget --yes

@@ -13,10 +13,10 @@ says 3 'cy paused .*CI was stolen' cs sign "$(document)" --key held
 must json '.state == "resumed"' at bo resume --key held --yes
 must at bo approve "$(cat waiting.id)" --document dist --yes
 for name in ada bo; do must at $name approve "$(cat comments.id)" --document dist --yes; done
-says 1 'asked for without its files. paths' cs sign --list waiting.conf --valid 168
+says 1 'asked for without its files. paths' cs sign --list waiting.conf --valid-for 168
 for list in waiting comments finished; do
   echo 'signed-paths = false' >>$list.conf
-  must cs sign --list $list.conf --valid 168 --wait "$limit"
+  must cs sign --list $list.conf --valid-for 168 --wait "$limit"
   absent $list.conf.pending
   must cs verify --list $list.conf
 done

@@ -10,7 +10,7 @@ says 0 '^resumed: device amber' cs resume --device amber --yes
 says 3 'cy paused .*CI was stolen' cs sign "$(document)" --key minisign --as minisign
 # Bo has approved the list.
 must at cy approve "$(cat waiting.id)" --document large --yes
-must cs sign --list waiting.conf --valid 168 --wait "$limit"
+must cs sign --list waiting.conf --valid-for 168 --wait "$limit"
 absent waiting.conf.pending
 for list in waiting to-commit/signing; do must cs verify --list $list.conf --require compared=2; done
 

@@ -8,7 +8,7 @@ stop_nodes "$(cs status | sed -n 's/^  \([a-z0-9-]*\)  *serves$/\1/p')"
 
 # Bo has approved the list.
 eventually at cy approve "$(cat waiting.id)" --document waiting/in --yes
-must cs sign --list waiting.conf --valid 168 --wait "$limit"
+must cs sign --list waiting.conf --valid-for 168 --wait "$limit"
 for list in waiting signing; do must cs verify --list $list.conf --require compared=2; done
 
 must cs ca chain --key issuing

@@ -12,7 +12,7 @@ soon 0 "${uncollected:0:8}" cs request list --state signed
 must cs request cancel "$cancelled"
 approve "$withdrawn" ada
 must at ada request withdraw "$withdrawn"
-grant=$(ask request grant --count 2 --valid 2h)
+grant=$(ask request grant --count 2 --valid-for 2h)
 approve "$grant" ada bo
 must cs sign first --grant "$grant" --wait "$limit"
 must cs member token create kept --output "$work/kept.token"

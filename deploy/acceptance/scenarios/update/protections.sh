@@ -41,5 +41,5 @@ must cs sign "$file" --key sshsig --as sshsig --wait "$limit"
 
 # The later steps sign under a grant, which a key that is always compared does not take.
 approved key limits main --clear all --yes
-approved request grant --key main --count 500 --valid 1d
+approved request grant --key main --count 500 --valid-for 1d
 signs --grant

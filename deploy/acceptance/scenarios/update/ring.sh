@@ -33,7 +33,7 @@ echo 'Invoice 17: 1200 EUR' >"$work/invoice"
 must cs service 'do' encrypt "${invoices[@]}" "$work/invoice"
 
 approved backup amber --custodians ada,bo,cy --need 2 -o "$work/usb"
-approved request grant --count 500 --valid 1d
+approved request grant --count 500 --valid-for 1d
 must cs sign "$work/invoice" --grant --evidence
 
 # This build's client works with the released ring.

@@ -7,7 +7,7 @@ import java.util.Set;
 
 /** The entry point of the client archive, which lacks the libraries of nodes and servers. */
 final class ClientMain {
-  /** Commands that run or manage nodes, in both spellings. They must stop before they write. */
+  /** Commands that run or manage nodes. They must stop before they write. */
   private static final Set<String> NODE_COMMANDS =
       Set.of(
           "demo",
@@ -15,13 +15,7 @@ final class ClientMain {
           "down",
           "node",
           "backup",
-          "restore",
           "lab",
-          "bench",
-          "drill",
-          "ceremony",
-          "join",
-          "console",
           "ring create",
           "ring supervise",
           "ring init",
@@ -32,7 +26,7 @@ final class ClientMain {
 
   /** Commands that need POSIX modes, links or sockets. */
   private static final Set<String> POSIX_COMMANDS =
-      Set.of("install", "fetch", "pkcs11", "release install", "release fetch", "serve pkcs11");
+      Set.of("release install", "release fetch", "serve pkcs11");
 
   private ClientMain() {}
 

@@ -20,12 +20,7 @@ final class Preload implements Runnable {
       Set.of(
           "sign",
           "status",
-          "download",
-          "cancel",
-          "grant",
           "key",
-          "token",
-          "admin",
           "member",
           "device",
           "request download",

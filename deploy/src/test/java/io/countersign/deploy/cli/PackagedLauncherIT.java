@@ -217,29 +217,32 @@ class PackagedLauncherIT {
   }
 
   @Test
-  void bothSpellingsOfACommandGetTheSameOptions() throws Exception {
+  void aCommandOfAGroupGetsItsOwnOptions() throws Exception {
+    String quick = "-XX:TieredStopAtLevel=1";
+    assertThat(run("C", "ring ceremony verify")).doesNotContain("preparing class data");
     assertThat(run("C", "ring ceremony run")).contains("preparing class data");
-    for (String pair :
+    for (String command :
         List.of(
-            "ceremony verify=ring ceremony verify",
-            "join=ring join",
-            "console=serve console",
-            "pkcs11 serve=serve pkcs11",
-            "timestamp serve=serve timestamp",
-            "bench primes=lab bench primes",
-            "drill simulate=lab drill simulate",
-            "admin add-key=key add",
-            "combine=request combine",
-            "download=request download",
-            "restore=backup restore",
-            "fetch=release fetch",
-            "install=release install",
-            "admin history=ring history")) {
-      String[] spellings = pair.split("=", -1);
-      assertThat(run("C", spellings[1]))
-          .isEqualTo(
-              run("C", spellings[0]).replace("Main " + spellings[0], "Main " + spellings[1]));
+            "ring join",
+            "serve console",
+            "serve pkcs11",
+            "serve timestamp",
+            "lab bench primes",
+            "key add",
+            "backup restore",
+            "release fetch",
+            "release install")) {
+      assertThat(run("C", command)).contains("-Xmx256m").doesNotContain(quick);
     }
+    for (String command :
+        List.of("ring ceremony verify", "request combine", "lab drill simulate")) {
+      assertThat(run("C", command)).contains("-Xmx512m").doesNotContain(quick);
+    }
+    for (String command : List.of("verify file", "request download", "lab bench growth")) {
+      assertThat(run("C", command)).contains("-Xmx512m", quick);
+    }
+    assertThat(run("C", "ring history")).contains("-Xmx256m", quick);
+    assertThat(run("C", "lab drill simulate")).contains("-Dcountersign.log=OFF");
   }
 
   private String run(String locale, String command) throws Exception {

@@ -46,15 +46,15 @@ import picocli.CommandLine.ParseResult;
 final class RootLine {
   /** Commands that create the caller's own ring, unless a home is named. */
   private static final Pattern OWN =
-      Pattern.compile("(up|demo|lab|drill|bench|ceremony|ring (create|init|ceremony))( .*)?");
+      Pattern.compile("(up|demo|lab|ring (create|init|ceremony))( .*)?");
 
   /** Commands that always need a card. */
   private static final Pattern WITH_CARD =
       Pattern.compile(
-          "approve|refuse|inbox|card .*|backup release|(request )?withdraw|(ring )?rehearse|.*satellite (on|off)");
+          "approve|refuse|inbox|card .*|backup release|request withdraw|ring rehearse|device satellite (on|off)");
 
   private static final String CONNECTION = "COUNTERSIGN_CONNECTION";
-  private static final Set<String> INSTALLING = Set.of("node install", "backup restore", "restore");
+  private static final Set<String> INSTALLING = Set.of("node install", "backup restore");
   private static final Pattern KEPT =
       Pattern.compile(
           "--(home|conf|via|builds|to-file|to-credential|socket|token-env|console-.*|tls-.*|database-ca.*)");
@@ -110,7 +110,7 @@ final class RootLine {
     // 'ring join' and 'ring rebuild' have several parts, and give up root for each.
     if (parsed.isUsageHelpRequested()
         || parsed.isVersionHelpRequested()
-        || name.matches("(ring )?join|ring rebuild")
+        || name.matches("ring (join|rebuild)")
         || (parsed.commandSpec().findOption("--home") == null && option("--conf").isEmpty())) {
       return Optional.empty();
     }
@@ -124,7 +124,7 @@ final class RootLine {
         || (variables().containsKey(CONNECTION) && variable(CONNECTION).isPresent())) {
       return Optional.empty();
     }
-    if (name.matches("(ca )?acme (bind|list|set|deactivate)")
+    if (name.matches("ca acme (bind|list|set|deactivate)")
         && ServerUnit.ACME.isInstalled()
         && !Files.isDirectory(RingOptions.home(Path.of("")).resolve("rings"))) {
       return Optional.of(ServerUnit.ACME.place());

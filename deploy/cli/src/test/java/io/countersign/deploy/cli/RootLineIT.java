@@ -79,9 +79,8 @@ class RootLineIT {
   }
 
   @Test
-  void aDeclarationCoversEarlierSpellingsButNoSubcommand() {
+  void aDeclarationCoversNoSubcommand() {
     assertThat(outputs("backup restore a.backup")).accepts("restore.request").rejects("a.backup");
-    assertThat(outputs("restore a.backup")).accepts("restore.request");
     assertThat(outputs("backup seal fra")).accepts("a.backup").rejects("a\n.backup", "a.backup.sh");
     assertThat(outputs("backup list")).rejects("a.backup");
   }

@@ -170,7 +170,7 @@ public final class Growth {
           return ConfigurationDiff.between(ring.configuration(), next);
         });
     time(
-        "admin history",
+        "ring history",
         true,
         CHAIN_ROUNDS,
         () -> {

@@ -3,11 +3,12 @@ package io.countersign.deploy.cli.internal.help;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.deploy.cli.CountersignCommand;
-import io.countersign.deploy.cli.internal.help.CommandTable.Row;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -17,8 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
-/** The size of the command tree, and the spellings of earlier releases. */
+/** The size of the command tree, and the spelling of its commands. */
 class CommandTreeIT {
   /** The joint between two parts of a string literal. */
   private static final Pattern JOINT = Pattern.compile("\"\\s++\\+ \"");
@@ -36,21 +39,53 @@ class CommandTreeIT {
   }
 
   @Test
-  void everySpellingReachesItsCommand() {
+  void everyRowReachesItsCommand() {
     assertThat(CommandTable.ROWS)
         .filteredOn(row -> !row.isGroup())
-        .anyMatch(Row::isAlias)
         .allSatisfy(row -> {
           CommandLine reached = reached(String.join(" ", row.path()) + " --help");
           Class<?> type = row.type().orElseThrow();
           assertThat(reached.<Object>getCommand()).isInstanceOf(type);
-          assertThat(row.current()).endsWith(type.getAnnotation(CommandLine.Command.class).name());
-          if (row.isAlias()) {
-            assertThat(reached.getCommandSpec().usageMessage().hidden()).isTrue();
-            assertThat(reached.getUsageMessage())
-                .contains("is now '" + String.join(" ", row.current()));
-          }
+          assertThat(row.name()).isEqualTo(type.getAnnotation(CommandLine.Command.class).name());
         });
+  }
+
+  @Test
+  void everyCommandHasOneSpelling() {
+    List<CommandSpec> all = specs(CountersignCommand.commandLine()).toList();
+
+    assertThat(all).flatMap(spec -> List.of(spec.aliases())).isEmpty();
+    assertThat(all)
+        .map(CommandSpec::userObject)
+        .filteredOn(Objects::nonNull)
+        .map(code -> code instanceof Method ? code : code.getClass())
+        .doesNotHaveDuplicates();
+  }
+
+  /** A second spelling could hide among them. */
+  @Test
+  void onlyHelpersAndChildProcessesAreHidden() {
+    List<CommandSpec> all = specs(CountersignCommand.commandLine()).toList();
+
+    assertThat(all)
+        .filteredOn(spec -> spec.usageMessage().hidden())
+        .map(CommandSpec::qualifiedName)
+        .containsExactlyInAnyOrder(
+            "countersign completion",
+            "countersign man-pages",
+            "countersign ring look",
+            "countersign ring ceremony deal",
+            "countersign lab drill devices");
+    assertThat(all.stream().flatMap(spec -> spec.options().stream()))
+        .filteredOn(OptionSpec::hidden)
+        .map(OptionSpec::longestName)
+        .containsExactly("--apart");
+  }
+
+  private static Stream<CommandSpec> specs(CommandLine command) {
+    return Stream.concat(
+        Stream.of(command.getCommandSpec()),
+        command.getSubcommands().values().stream().flatMap(CommandTreeIT::specs));
   }
 
   @ParameterizedTest
@@ -59,7 +94,6 @@ class CommandTreeIT {
     "release --product fetch publish --version 1 --until=9d, countersign release",
     "backup restore amber, countersign backup",
     "backup amber restore --custodians ada, countersign backup",
-    "admin policy check, countersign admin policy",
     "backup restore amber.backup, countersign backup restore",
     "release install b.bundle --help, countersign release install",
     "backup restore confirm, countersign backup restore confirm",
@@ -171,9 +205,6 @@ class CommandTreeIT {
             || command.getCommand() instanceof Callable;
       }
       command = command.getSubcommands().get(word);
-      if (command.getCommandSpec().usageMessage().footer().length > 0) {
-        return false; // An alias, whose footer names the new spelling.
-      }
     }
     return true;
   }

@@ -59,8 +59,6 @@ class CliReferenceIT {
         .sorted(Map.Entry.comparingByValue())
         .forEach(use -> common.put(use.getKey().getKey(), use.getKey().getValue()));
     out.append(
-        "The spellings of earlier releases still work, and their `--help` names the new one.\n");
-    out.append(
         "\n## Common options\n\nAn option in a command's synopsis has this meaning, unless the command's own table describes it.\n");
     table(common, out);
     root.tree().forEach(page -> section(page, common, out));

@@ -18,7 +18,8 @@ class ArgumentsTest {
     assertThat(value("--mode", "sign", "a", "--mode", "Serial")).isEqualTo("serial");
     assertThat(value("--combine", "sign", "a", "--combine=LATER")).isEqualTo("later");
     assertThat(value("--format", "status", "--format", "JSON")).isEqualTo(RingOptions.Format.json);
-    assertThat(value("--may", "token", "create", "ci", "--may", "Submit")).isEqualTo("submit");
+    assertThat(value("--may", "member", "token", "create", "ci", "--may", "Submit"))
+        .isEqualTo("submit");
     assertThat(value("--split", "up", "--split", "ON")).isEqualTo("on");
     assertThat(value("--engine", "lab", "bench", "primitives", "--engine", "OpenSSL"))
         .isEqualTo("openssl");

@@ -19,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -65,13 +64,6 @@ public final class GrantCommand implements Callable<Integer> {
       description =
           "How long the grant lasts from its start (default: 2h; a bare number is hours).")
   private Duration valid = Duration.ofHours(2);
-
-  @Option(names = "--valid", hidden = true, converter = DurationConverter.Hours.class)
-  void earlierSpelling(@Nullable Duration given) {
-    if (given != null) {
-      valid = given;
-    }
-  }
 
   @Option(
       names = "--from",

@@ -4,7 +4,6 @@ import io.countersign.deploy.cli.internal.backup.BackupCommand;
 import io.countersign.deploy.cli.internal.help.CommandTable.Row;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -76,9 +75,6 @@ public final class CommandTree {
             : row.type().map(CommandLine::new);
     made.ifPresent(command -> {
       command.getCommandSpec().name(row.name());
-      if (row.isAlias()) {
-        command.getCommandSpec().usageMessage().hidden(true).footer(newSpellings(row));
-      }
       parent.addSubcommand(row.name(), command);
       addBelow(command, row.path(), rest);
     });
@@ -88,16 +84,5 @@ public final class CommandTree {
     CommandSpec spec = CommandSpec.create().mixinStandardHelpOptions(true);
     spec.usageMessage().description(row.target());
     return new CommandLine(spec);
-  }
-
-  private static String[] newSpellings(Row alias) {
-    Stream<Row> moved =
-        alias.isGroup() ? CommandTable.below(alias.path()).stream() : Stream.of(alias);
-    return Stream.concat(
-            Stream.of(""),
-            moved.map(row ->
-                "'%s' is now '%s'."
-                    .formatted(String.join(" ", row.path()), String.join(" ", row.current()))))
-        .toArray(String[]::new);
   }
 }

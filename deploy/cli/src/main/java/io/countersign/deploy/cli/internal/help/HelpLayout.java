@@ -51,7 +51,7 @@ final class HelpLayout {
     StringBuilder out = new StringBuilder();
     String heading = "";
     for (CommandTable.Row row : CommandTable.below(List.of())) {
-      Optional<String> summary = row.isAlias() ? Optional.empty() : summary(row);
+      Optional<String> summary = summary(row);
       if (summary.isPresent()) {
         if (!row.heading().equals(heading)) {
           heading = row.heading();

@@ -11,7 +11,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Stack;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.ArgSpec;
@@ -46,13 +45,6 @@ public final class RequestOptions {
       converter = DurationConverter.Hours.class,
       description = "Time that approvers have to decide (default: 24h; a bare number is hours).")
   private Duration valid = Duration.ofHours(24);
-
-  @Option(names = "--valid", hidden = true, converter = DurationConverter.Hours.class)
-  void earlierSpelling(@Nullable Duration given) {
-    if (given != null) {
-      valid = given;
-    }
-  }
 
   @Option(
       names = "--grant",

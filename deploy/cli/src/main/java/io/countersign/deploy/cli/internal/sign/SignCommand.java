@@ -100,7 +100,6 @@ public final class SignCommand implements PlainCommand {
           "--mode",
           "--wait",
           "--valid-for",
-          "--valid",
           "--evidence",
           "--force");
 

@@ -56,8 +56,8 @@ public final class AdminReview {
       page.field("reason", String.valueOf(e.getMessage()));
       return page.finish(
           "unseen",
-          "a change that does not apply to the ring as it is now; if it was made, see admin"
-              + " history",
+          "a change that does not apply to the ring as it is now; if it was made, see"
+              + " 'countersign ring history'",
           List.of());
     }
   }
