@@ -70,6 +70,8 @@ class HelpIT {
         .doesNotContain("delete");
     assertThat(process(1, "key", "delet")).doesNotContain("Did you mean");
     assertThat(process(1, "revoke", "bo")).contains("countersign member revoke");
+    assertThat(process(1, "admin", "add-key", "keys.conf"))
+        .contains("unknown command 'admin'", "Did you mean: countersign key add?");
   }
 
   @Test
@@ -93,7 +95,7 @@ class HelpIT {
     assertThat(directory.toFile().list())
         .hasSize((int) root().tree().count())
         .contains("countersign.1")
-        .doesNotContain("countersign-ring-ceremony-deal.1", "countersign-admin.1");
+        .doesNotContain("countersign-ring-ceremony-deal.1");
     assertThat(directory.resolve("countersign-member-revoke.1"))
         .content()
         .startsWith(".TH COUNTERSIGN-MEMBER-REVOKE 1")

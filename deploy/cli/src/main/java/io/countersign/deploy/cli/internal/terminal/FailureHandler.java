@@ -63,9 +63,8 @@ public final class FailureHandler
         && !unknown.getUnmatched().isEmpty()) {
       suggestions = unknown.getSuggestions();
       if (!unknown.isUnknownOption() && !command.getSubcommands().isEmpty()) {
-        String typed = unknown.getUnmatched().get(0);
-        message = "unknown command '" + typed + "'";
-        suggestions = Suggestions.of(typed, command);
+        message = "unknown command '" + unknown.getUnmatched().getFirst() + "'";
+        suggestions = Suggestions.of(unknown.getUnmatched(), command);
       }
     }
     List<String> words = Arrays.asList(arguments);

@@ -34,9 +34,14 @@ final class Suggestions {
 
   private Suggestions() {}
 
-  /** Returns commands of the group by their names, and others as whole command lines. */
-  static List<String> of(String word, CommandLine group) {
-    String typed = word.toLowerCase(Locale.ROOT);
+  /**
+   * Returns commands of the group by their names, and others as whole command lines.
+   *
+   * @param words the unknown word and those after it. If nothing resembles it, it may be a wrong
+   *     group, so the next word is looked up
+   */
+  static List<String> of(List<String> words, CommandLine group) {
+    String typed = words.getFirst().toLowerCase(Locale.ROOT);
     String root = group.getCommandSpec().root().name() + " ";
     String line = (group.getCommandSpec().qualifiedName() + " " + typed).substring(root.length());
     Stream<String> usual =
@@ -44,12 +49,6 @@ final class Suggestions {
             .filter(entry -> line.matches(entry.getKey()))
             .flatMap(entry -> entry.getValue().stream())
             .map(command -> root + command);
-    Stream<String> nested =
-        children(group)
-            .flatMap(Suggestions::below)
-            .filter(command -> command.getCommandName().equals(typed))
-            .map(command -> command.getCommandSpec().qualifiedName())
-            .sorted(Comparator.comparingInt(name -> name.split(" ", -1).length));
     List<String> names =
         children(group)
             .map(CommandLine::getCommandName)
@@ -57,24 +56,31 @@ final class Suggestions {
             .toList();
     return Stream.of(
             usual,
-            nested,
+            nested(typed, group),
             names.stream().filter(name -> isAnagram(typed, name)),
-            names.stream().filter(name -> isClose(typed, name)))
+            names.stream().filter(name -> isClose(typed, name)),
+            words.stream().skip(1).limit(1).flatMap(next -> nested(next, group)))
         .map(found -> found.limit(MOST).toList())
         .filter(found -> !found.isEmpty())
         .findFirst()
         .orElse(List.of());
   }
 
-  /** Leaves out earlier spellings, unless the group itself is one. */
   private static Stream<CommandLine> children(CommandLine group) {
     return group.getSubcommands().values().stream()
-        .distinct()
-        .filter(child -> isHidden(group) || !isHidden(child));
+        .filter(child -> !child.getCommandSpec().usageMessage().hidden());
   }
 
-  private static boolean isHidden(CommandLine command) {
-    return command.getCommandSpec().usageMessage().hidden();
+  /** Returns the commands below a group that have this name. "add-key" also finds "key add". */
+  private static Stream<String> nested(String typed, CommandLine group) {
+    List<String> parts = List.of(typed.split("-", -1));
+    List<String> endings =
+        List.of(typed, String.join(" ", parts), String.join(" ", parts.reversed()));
+    return children(group)
+        .flatMap(Suggestions::below)
+        .map(command -> command.getCommandSpec().qualifiedName())
+        .filter(name -> endings.stream().anyMatch(ending -> name.endsWith(" " + ending)))
+        .sorted(Comparator.comparingInt(name -> name.split(" ", -1).length));
   }
 
   private static Stream<CommandLine> below(CommandLine group) {
