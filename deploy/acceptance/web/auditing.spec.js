@@ -67,14 +67,6 @@ test('a row has the title, the file and each refusal', async () => {
   await look('rows');
 });
 
-test('a coordinator without a history still lists its latest requests', async () => {
-  ring.pageSize = 0;
-  signed(release());
-  await visit('requests');
-  await sees('cannot search until it is upgraded');
-  await sees('example-2.4.0.tar.gz');
-});
-
 test('an ended request shows its evidence, but not that of another, nor an altered request', async () => {
   const asked = signed(release());
   asked.seen = 'matched';

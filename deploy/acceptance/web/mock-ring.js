@@ -293,7 +293,6 @@ export class MockRing {
   /** Answers under /v1/overview/history. Of the filters, only the state takes effect. */
   #pastRequests({ pathname, searchParams }) {
     const [id, part] = pathname.split('/').slice(4);
-    if (!this.pageSize) return { status: 404, code: 'not-found', detail: 'no such path' };
     if (part) return { evidence: `evidence of ${id}\n` };
     const entries = [...this.requests.values()].reverse().map(({ view, request }) => ({
       ...view, purpose: 'document', note: (request && payloadOf(request).note) ?? '', under: '',

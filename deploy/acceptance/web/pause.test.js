@@ -11,11 +11,9 @@ test('a resumer sees only what a requester signed', async () => {
   const requests = [honest, { ...honest, request: (await scene('a document')).mock.request }, { ...honest, grant: '00' }, { ...honest, request: '' }];
   const pauses = [{ scope: 'ring', name: '', id, waiting: [{ id, purpose: 'grant', name: 'harmless' }] }];
 
-  const { items, unlisted } = await heldBy({ ring, calls: { find: () => Buffer.from(JSON.stringify({ requests, unlisted: 7 })) } }, pauses);
+  const { items, unlisted } = await heldBy({ ring, calls: { bytes: () => Buffer.from(JSON.stringify({ requests, unlisted: 7 })) } }, pauses);
   assert.match(items[0].description, new RegExp(`^grant .* up to ${JSON.parse(mock.content).count} signatures`));
   assert.deepEqual([...items.slice(1).map((one) => one.description), unlisted], [undefined, undefined, undefined, 7]);
-  const older = { find: () => null, json: () => mock, bytes: () => mock.content };
-  assert.deepEqual((await heldBy({ ring, calls: older }, pauses)).items, [items[0]]);
 });
 
 test('the requesters of a key for CRLs are named, unless the pause is a requester’s', async () => {

@@ -51,7 +51,6 @@ import io.countersign.coordinator.internal.support.MonotonicClock;
 import io.countersign.coordinator.internal.survival.CardUses;
 import io.countersign.coordinator.internal.token.TokenCache;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.internal.node.NoticeLog;
 import io.countersign.protocol.log.GroupCommitter;
@@ -215,10 +214,7 @@ final class Wiring {
             new PauseRelay(
                 ring,
                 setup.clock(),
-                (device, message) ->
-                    channel.tell(
-                        new SecureChannel.SendRecord(
-                            new SecureChannel.Send(device, message), Feature.PAUSES.version()))),
+                (device, message) -> channel.tell(new SecureChannel.Send(device, message))),
             fromRequests);
     this.requests =
         new RequestActors<>(

@@ -13,7 +13,6 @@ import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.formats.KeyFacts;
-import io.countersign.coordinator.internal.request.SubjectMark;
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
@@ -110,8 +109,6 @@ class Release050SamplesIT {
   @Test
   void anUpgradedRingOpens() throws IOException {
     assertThat(ringOf("local", "coordinator").formatVersion()).isEqualTo(5);
-    assertThat(SubjectMark.in(samples.home().resolve("rings/local/nodes/coordinator/journal")))
-        .exists();
   }
 
   @Test

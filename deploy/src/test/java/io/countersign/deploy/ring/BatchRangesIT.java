@@ -46,7 +46,7 @@ class BatchRangesIT {
         return api.answer(request);
       }
       RANGES.incrementAndGet();
-      // Release 0.2.0 takes the word for the id of a request.
+      // Another path makes the coordinator refuse the whole call.
       return api.answer(
           knowsRanges ? request : ServedRing.redirected(request, "/v1/requests/other"));
     };

@@ -145,14 +145,19 @@ class DrivenResharingIT {
     }
   }
 
+  private boolean isAnswered(ReshareMessage question) {
+    return !(question instanceof ReshareMessage.AskPromise)
+        && (question instanceof ReshareMessage.AskApplied
+            || question instanceof ReshareMessage.Settle
+            || replies-- > 0);
+  }
+
   private Optional<CustodyInput> carryOut(CustodyEffect effect) {
     if (effect instanceof CustodyEffect.Compute compute) {
       return Optional.of(compute.job().get());
     }
     if (effect instanceof CustodyEffect.Send send
-        && !(ReshareMessage.of((DeviceProtocol.Reshare) send.message())
-            instanceof ReshareMessage.AskPromise)
-        && (send.version() > 1 || replies-- > 0)) {
+        && isAnswered(ReshareMessage.of((DeviceProtocol.Reshare) send.message()))) {
       ReshareMessage answer =
           Objects.requireNonNull(devices.get(send.device()))
               .participant

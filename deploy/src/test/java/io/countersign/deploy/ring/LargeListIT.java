@@ -23,7 +23,6 @@ import io.countersign.client.internal.Batches;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.ReleaseRequests;
 import io.countersign.client.internal.Reply;
-import io.countersign.coordinator.internal.request.SubjectMark;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.internal.record.TrustAnchor;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -62,7 +61,6 @@ class LargeListIT {
                   return api.answer(
                       hidden ? ServedRing.redirected(request, "/v1/nothing") : request);
                 });
-    Files.createFile(SubjectMark.in(Files.createDirectories(home.resolve("journal"))));
   }
 
   @AfterAll

@@ -34,7 +34,6 @@ import io.countersign.client.internal.openpgp.CertificateEdits;
 import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.client.internal.openpgp.KeyCertification;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
-import io.countersign.coordinator.internal.request.SubjectMark;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.internal.record.TrustAnchor;
 import io.countersign.protocol.thresholdrsa.FirstSignature;
@@ -111,7 +110,6 @@ class ListSigningIT {
                   WHOLE_FILES.addAndGet(request.query().get("known").isEmpty() ? 1 : 0);
                   return api.answer(ignoresKnown ? ServedRing.redirected(request, path) : request);
                 });
-    Files.createFile(SubjectMark.in(Files.createDirectories(home.resolve("journal"))));
   }
 
   @AfterAll

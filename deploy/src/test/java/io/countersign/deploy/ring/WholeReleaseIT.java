@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.signing.ListedFiles;
-import io.countersign.coordinator.internal.request.SubjectMark;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +45,6 @@ class WholeReleaseIT {
   @BeforeAll
   static void sign(@TempDir Path home, @TempDir Path folder) throws Exception {
     ring = new ServedRing(home, api -> api);
-    Files.createFile(SubjectMark.in(Files.createDirectories(home.resolve("journal"))));
     release = new SampleRelease(ring, folder);
     honest = release.snapshot();
   }

@@ -18,7 +18,7 @@ import { plainName } from './subject.js';
 /** @param {Session} session @param {string} path follows /v1/overview */
 export const overview = (session, path) => session.store('overview', { target: `/v1/overview${path}` });
 
-/** A coordinator of an earlier release gives no title. @param {Pick<Entry, 'title' | 'name'>} entry */
+/** @param {Pick<Entry, 'title' | 'name'>} entry */
 export const titleOf = ({ title, name }) => title || plainName(name);
 
 /** Turns the answer 404 into null. @param {unknown} error */

@@ -2,7 +2,7 @@
 // is one person's signed order to stop signing, until a quorum agrees to resume. Each signing device confirms it with a signed
 // receipt.
 import { fromHex, hex, isHex, random, sha256 } from './bytes.js';
-import { CallFailed, CheckFailed, check, ifWellFormed } from './errors.js';
+import { CheckFailed, check, ifWellFormed } from './errors.js';
 import { readJson } from './json.js';
 import { parseJws, signJws, verifyJws } from './jws.js';
 import { normalizeRemark, requireRemark, verifyContent, verifyRequest } from './request.js';
@@ -109,22 +109,6 @@ export function revokersOf(ring, target) {
     .filter((name) => keys.some((key) => ring.policy.requesters.find((one) => one.name === name)?.keys.includes(key.name) ?? true));
 }
 
-/** Fetches the requests one by one, for a coordinator of 0.6.0. @param {Person} person @param {Pause[]} pauses */
-async function heldInInbox({ calls }, pauses) {
-  const purposes = new Map(pauses.flatMap(({ waiting }) => waiting).filter(({ id }) => isHex(id, 32)).map(({ id, purpose }) => [id, purpose]));
-  const requests = [];
-  for (const [id, purpose] of [...purposes].slice(0, MAX_REQUESTS)) {
-    try {
-      const { request } = await calls.json(`/v1/inbox/${id}`);
-      requests.push({ id, request, grant: purpose === 'grant' ? hex(await calls.bytes(`/v1/inbox/${id}/content`)) : '' });
-    } catch (e) {
-      if (!(e instanceof CallFailed) || ![403, 404, 422].includes(e.status)) throw e;
-      requests.push({ id, request: '', grant: '' });
-    }
-  }
-  return { requests };
-}
-
 /** @param {Ring} ring @param {Held} held */
 async function describe(ring, held) {
   const { id, request } = await verifyRequest(ring, held.id, held.request);
@@ -138,9 +122,9 @@ async function describe(ring, held) {
  * @param {Person} person @param {Pause[]} pauses
  */
 export async function heldBy(person, pauses) {
-  const body = await person.calls.find(`${TARGET}/requests${new Set(pauses.map(inWords)).size === 1 ? `?pause=${pauses[0].id}` : ''}`);
-  /** @type {{requests: Held[], unlisted?: number}} */
-  const { requests, unlisted } = body ? readJson('api', body) : await heldInInbox(person, pauses);
+  const body = await person.calls.bytes(`${TARGET}/requests${new Set(pauses.map(inWords)).size === 1 ? `?pause=${pauses[0].id}` : ''}`);
+  /** @type {{requests: Held[], unlisted: number}} */
+  const { requests, unlisted } = readJson('api', body);
   const items = await Promise.all(requests.filter(({ id }) => isHex(id, 32)).slice(0, MAX_REQUESTS).map(async (one) =>
     ({ id: one.id, description: await ifWellFormed(() => describe(person.ring, one)) })));
   return { items, unlisted };

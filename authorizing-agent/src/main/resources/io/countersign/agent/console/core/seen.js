@@ -9,7 +9,7 @@ import { FILE_PURPOSES } from './subject.js';
 /** Weakest first. @type {Seen[]} */
 const LEVELS = ['nothing', 'shown', 'matched'];
 
-/** Returns true if approvals may carry `seen`, which older nodes cannot read. @param {import('./ring.js').Ring} ring */
+/** Returns true if approvals may carry `seen`. @param {import('./ring.js').Ring} ring */
 export const statesSeen = (ring) => ring.version >= 6;
 
 /**

@@ -62,7 +62,7 @@ async function askToResume(session, target, refresh) {
       h('p', {}, waiting.length ? 'The pause holds back these. Each ends, unless everyone who resumes keeps it.' : 'The pause holds back no grant or request.'),
       waiting.map(({ id, description }, at) =>
         (description ? h('label', {}, boxes[at], safeText(` Keep ${description}`)) : h('p', {}, `Request ${id.slice(0, 12)} cannot be verified, and ends.`))),
-      h('p', {}, `The coordinator ${Number.isInteger(unlisted) ? `says that ${unlisted}` : 'does not say how many'} more are not listed. `,
+      h('p', {}, `The coordinator says that ${Number(unlisted)} more are not listed. `,
         'Devices end unlisted ones that are dated over 2 minutes before the pause; the coordinator is trusted to end later ones.'),
     ],
     async action() {

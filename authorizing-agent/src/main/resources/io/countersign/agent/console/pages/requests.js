@@ -1,6 +1,6 @@
 // Searches and exports all requests that the ring has had. Read-only, and all of it is the coordinator's claim.
 import { HEAD, line, who } from '../core/csv.js';
-import { notFound, overview, pages, queryOf, search, titleOf } from '../core/history.js';
+import { pages, queryOf, search, titleOf } from '../core/history.js';
 import { dateTime, h, safeText } from '../ui/dom.js';
 import { badge, button, card, empty, errorNotice, field, form, notice, pageHead, table } from '../ui/parts.js';
 import { refusalLine } from './context.js';
@@ -10,7 +10,6 @@ import { polled } from './live.js';
 import { stateBadge } from './progress.js';
 
 /** @import {Entry, Filters} from '../core/history.js' */
-/** @import {RequestView} from '../core/request.js' */
 /** @import {Visit} from './routes.js' */
 
 const STATES = { open: 'Open', signed: 'Signed', refused: 'Refused', expired: 'Expired', completed: 'Completed' };
@@ -35,9 +34,8 @@ export async function requestsPage(visit) {
   const { after = '', ...typed } = Object.fromEntries(new URLSearchParams(visit.params[0] ?? ''));
   const filters = filtersOf(typed);
   lastAddress = searchAddress({ ...typed, after });
-  const ask = async () => (await search(session, { ...filters, after }).catch(notFound)) ?? latest(visit);
-  const results = await polled(signal, ask, ({ requests, next, ...rest }) => [
-    'partial' in rest && notice('warn', 'The coordinator cannot search until it is upgraded', 'These are its latest requests, without your filters.'),
+  const ask = () => search(session, { ...filters, after });
+  const results = await polled(signal, ask, ({ requests, next }) => [
     card(null, requests.length ? listing(session.ring, requests) : nothing(Boolean(queryOf(filters))),
       (after || next) && h('div', { class: 'row' }, after && h('a', { class: 'button', href: searchAddress(typed) }, 'Newest'),
         next && h('a', { class: 'button', href: searchAddress({ ...typed, after: next }) }, 'Older'))),
@@ -46,14 +44,6 @@ export async function requestsPage(visit) {
     pageHead('Requests', 'Open requests, then all that have ended, newest first.',
       exportButtons({ noun: 'request', owner: session.ring.name, head: HEAD, line, pages: () => pages(session, filters, signal) }, signal)),
     card(null, searchForm(visit, typed)), results);
-}
-
-/** Stands in for the history at a coordinator of an earlier release. @param {Visit} visit */
-async function latest({ session }) {
-  /** @type {{requests: RequestView[]}} */
-  const { requests } = await overview(session, '/requests');
-  const entry = (/** @type {RequestView} */ view) => ({ ...view, note: '', job: {}, refusals: [], approvals: view.people.approved.map((name) => ({ name, by: [], text: '' })) });
-  return { requests: requests.map(entry), next: '', partial: true };
 }
 
 /** @param {boolean} filtered */

@@ -30,6 +30,7 @@ public enum FindingCause {
   BUILD_NOT_NAMED,
   SHARE_UNUSABLE,
   BUILD_DIFFERS,
+  NODE_TOO_OLD,
   SHARE_NOT_STORED,
   RESTORE_UNCONFIRMED,
   SHARE_BEHIND,
@@ -128,7 +129,7 @@ public enum FindingCause {
   CA_COPIES_UNREAD,
   CA_CERTIFICATES_MISSING,
   CA_INVENTORY_PARTIAL,
-  CA_COPIES_UNSUPPORTED,
+
   CA_COPIES_FAILING,
   CA_DATABASE_BEHIND,
   CA_DATABASE_LOST,
@@ -182,7 +183,6 @@ public enum FindingCause {
   STORE_DAMAGED,
   KEYS_UNKNOWN,
   UNREAD_DATA,
-  SERVICE_WARNING,
   KEYS_UNSAVED,
   DATABASE_BACKUP,
   ISSUER_KEYS_UNAVAILABLE,
@@ -216,8 +216,7 @@ public enum FindingCause {
           SERVICE_UNKNOWN,
           SERVICE_UNSEALING,
           SERVICE_STOPPED,
-          SERVICE_REVOKED,
-          SERVICE_WARNING ->
+          SERVICE_REVOKED ->
           true;
       default -> false;
     };

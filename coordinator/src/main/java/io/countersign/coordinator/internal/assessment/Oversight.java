@@ -1,7 +1,5 @@
 package io.countersign.coordinator.internal.assessment;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 
 /**
@@ -15,15 +13,6 @@ import java.util.List;
 public record Oversight(
     List<LiveGrant> grants, List<BuildDifference> differences, List<BlockedRequest> blocked) {
   public static final Oversight NONE = new Oversight(List.of(), List.of(), List.of());
-
-  /** Earlier releases send no {@code blocked}. */
-  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-  static Oversight read(JsonNode json) {
-    return new Oversight(
-        Signs.list(json.path("grants"), LiveGrant.class),
-        Signs.list(json.path("differences"), BuildDifference.class),
-        Signs.list(json.path("blocked"), BlockedRequest.class));
-  }
 
   public Oversight with(List<BlockedRequest> requests) {
     return new Oversight(grants, differences, requests);

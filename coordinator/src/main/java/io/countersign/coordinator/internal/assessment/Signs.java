@@ -1,11 +1,7 @@
 package io.countersign.coordinator.internal.assessment;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.databind.JsonNode;
-import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.internal.node.ClockOffset;
 import io.countersign.protocol.internal.node.DeviceToken;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,23 +25,6 @@ public record Signs(
 
   public Signs(List<Sign> signs, List<DeviceToken> deviceTokens) {
     this(signs, deviceTokens, List.of(), List.of());
-  }
-
-  /** Earlier releases send no {@code deviceTokens}, {@code floods} or {@code clocks}. */
-  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-  static Signs read(JsonNode json) {
-    return new Signs(
-        list(json.path("signs"), Sign.class),
-        list(json.path("deviceTokens"), DeviceToken.class),
-        list(json.path("floods"), Flood.class),
-        list(json.path("clocks"), ClockOffset.class));
-  }
-
-  /** Reads an array of an answer, and takes a missing one as empty. */
-  static <T> List<T> list(JsonNode array, Class<T> type) {
-    List<T> all = new ArrayList<>();
-    array.forEach(one -> all.add(Json.readIgnoringUnknown("api", Json.write(one), type)));
-    return List.copyOf(all);
   }
 
   /** Returns a copy in which the given signs replace those of the same parties. */

@@ -54,7 +54,7 @@ public record Step(
     this(command, action, node, approvers, condition, shell, "", Stage.OTHER, "");
   }
 
-  /** Earlier releases send no {@code shell}. */
+  /** Reads the fields that the API sends. */
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static Step read(JsonNode json) {
     List<String> command = new ArrayList<>();
@@ -65,7 +65,7 @@ public record Step(
             json.path("node").asText(),
             json.path("approvers").asText(),
             json.path("condition").asText(),
-            json.path("shell").asText(command.isEmpty() ? "" : typed("countersign", command)))
+            json.path("shell").asText())
         .irreversibleBecause(json.path("irreversible").asText());
   }
 

@@ -137,20 +137,13 @@ final class CopyExchange {
   private CopyStanding report(CaDatabase database, Ring.KeySet key) throws IOException {
     String generation = database.copied().generation(key);
     boolean chainless = database.chain(key).isEmpty();
-    List<String> unread =
-        names(of(key), one -> one.state() != State.EARLIER && !one.isComparedWith(generation));
+    List<String> unread = names(of(key), one -> !one.isComparedWith(generation));
     int blind =
-        names(
-                of(key),
-                one ->
-                    !one.isComparedWith(generation)
-                        || one.state() == State.EARLIER
-                        || one.state() == State.FAILING)
+        names(of(key), one -> !one.isComparedWith(generation) || one.state() == State.FAILING)
             .size();
     return new CopyStanding(
         names(up(key), one -> one.isRestoring() && !one.isComparedWith(generation)),
         blind < witnesses(key) ? List.of() : unread,
-        names(of(key), one -> one.state() == State.EARLIER),
         names(up(key), one -> one.state() == State.FAILING),
         names(up(key), one -> chainless && !one.chains().isEmpty()),
         unread,

@@ -20,16 +20,8 @@ import scala.concurrent.ExecutionContext;
 
 /** Sends a device one message, and awaits its reply. Thread-safe. */
 public final class DeviceCalls {
-  /** The format version of the first build that reads messages about CRLs. */
-  private static final int SINCE_VERSION = 4;
 
-  private static final int COPIES_SINCE_VERSION = 5;
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
-
-  /** The device's build does not read the message. */
-  public static final class EarlierRelease extends IllegalStateException {
-    private static final long serialVersionUID = 1;
-  }
 
   private record Call(String device, long id) {}
 
@@ -47,27 +39,26 @@ public final class DeviceCalls {
 
   /**
    * @param message makes the message from its id
-   * @return fails if the device runs an earlier release, or does not answer
+   * @return fails if the device does not answer, and at once if it has never reported
    */
   CompletionStage<CrlKnown> call(String device, LongFunction<DeviceProtocol> message) {
-    return send(device, SINCE_VERSION, message).thenApply(CrlKnown.class::cast);
+    return send(device, message).thenApply(CrlKnown.class::cast);
   }
 
   /** As {@link #call}, for copies of certificates. */
   CompletionStage<CopiesKept> copies(String device, LongFunction<CopyMessage> message) {
-    return send(device, COPIES_SINCE_VERSION, id -> DeviceProtocol.enclose(message.apply(id)))
+    return send(device, id -> DeviceProtocol.enclose(message.apply(id)))
         .thenApply(CopiesKept.class::cast);
   }
 
-  /** As {@link #call}, for a message that devices read from a given format version on. */
-  public CompletionStage<Object> send(
-      String device, int since, LongFunction<DeviceProtocol> message) {
+  /** As {@link #call}, for any message. */
+  public CompletionStage<Object> send(String device, LongFunction<DeviceProtocol> message) {
     return AskPattern.<SecureChannel.Message, Map<String, Integer>>ask(
             channel, SecureChannel.ShowVersions::new, TIMEOUT, scheduler)
         .thenComposeAsync(
             versions -> {
-              if (versions.getOrDefault(device, 1) < since) {
-                throw new EarlierRelease();
+              if (!versions.containsKey(device)) {
+                throw new IllegalStateException(device + " has not reported");
               }
               Call call = new Call(device, ids.incrementAndGet());
               CompletableFuture<Object> reply = new CompletableFuture<>();

@@ -37,7 +37,6 @@ final class DeviceCopies {
   enum State {
     SILENT,
     IN_STEP,
-    EARLIER,
     FAILING
   }
 
@@ -143,9 +142,6 @@ final class DeviceCopies {
     LOG.debug("the copies of key {} at {} were not compared", key.name(), device, failure);
     if (size == UNKNOWN) {
       stale = true;
-    }
-    if (failure.getCause() instanceof DeviceCalls.EarlierRelease) {
-      return State.EARLIER;
     }
     return failure.getCause() instanceof CopyScan.NotKept ? State.FAILING : State.SILENT;
   }

@@ -2,7 +2,6 @@ package io.countersign.coordinator.internal.ca;
 
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.node.SecureChannel;
-import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol;
@@ -81,10 +80,8 @@ public final class ValidationRelay {
     open.put(id, round);
     nodes.forEach(node ->
         channel.accept(
-            new SecureChannel.SendRecord(
-                new SecureChannel.Send(
-                    node, new AgentProtocol.AskValidator(id, terms.key().name(), question)),
-                Versions.PROOFS)));
+            new SecureChannel.Send(
+                node, new AgentProtocol.AskValidator(id, terms.key().name(), question))));
     after.accept(TIMEOUT, round::end);
     return round.result().whenComplete((reports, failure) -> open.remove(id));
   }

@@ -14,12 +14,8 @@ public sealed interface CustodyEffect {
   /** Reports bad input, which is logged at a limited rate and changes nothing else (I8). */
   record Unreadable(String check, String detail) implements CustodyEffect {}
 
-  /**
-   * Sends a message, which may be lost.
-   *
-   * @param version the version of records that the device must read, or it is not sent
-   */
-  record Send(String device, WireMessage message, int version) implements CustodyEffect {}
+  /** Sends a message, which may be lost. */
+  record Send(String device, WireMessage message) implements CustodyEffect {}
 
   /** Runs a slow, pure computation on any thread, and passes its result to the driver. */
   record Compute(Supplier<CustodyInput> job) implements CustodyEffect {}

@@ -28,7 +28,7 @@ final class Invitation {
   static final Duration TIMEOUT_WITH_NEWCOMER = Duration.ofMinutes(2);
 
   private static final String UNVOUCHED =
-      "it did not sign with its continuity keys of other keys, as release 0.3.0 cannot: upgrade it, or allow its build with 'countersign ring software'";
+      "it did not sign with its continuity keys of other keys, as the genuine device does: check its host and its build";
 
   private final Participants devices;
   private final int epoch;

@@ -1,7 +1,5 @@
 package io.countersign.coordinator.internal.custody;
 
-import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,9 +39,7 @@ final class Questions {
       Duration longer = before == null ? step : before.interval().plus(step);
       Duration interval = longer.compareTo(LONGEST) < 0 ? longer : LONGEST;
       asked.put(key, new Asked(turn.now().plus(interval), interval));
-      ReshareMessage question = message.get();
-      int version = question.needsVersion4() ? Versions.PROOFS : RingRecord.VERSION;
-      turn.effect(new CustodyEffect.Send(device, question.wire(), version));
+      turn.effect(new CustodyEffect.Send(device, message.get().wire()));
     }
   }
 }

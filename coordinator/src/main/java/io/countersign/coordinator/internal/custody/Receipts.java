@@ -90,7 +90,10 @@ final class Receipts {
     }
   }
 
-  /** Asks in both ways, because a device of release 0.2.0 is sent no statements. */
+  /**
+   * Asks for the receipts that are owed, with the statements that secure the new epoch if there are
+   * enough.
+   */
   void ask(Turn turn, AppliedRecords applied) {
     for (Ring.KeySet key : keys(turn.ring())) {
       for (String device : holders(key.name()).keySet()) {

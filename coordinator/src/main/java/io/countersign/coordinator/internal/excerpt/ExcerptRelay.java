@@ -56,14 +56,10 @@ public final class ExcerptRelay implements Extension {
     return devices
         .send(
             question.device(),
-            ExcerptMessage.SINCE_VERSION,
             id -> DeviceProtocol.enclose(new ExcerptMessage.AskExcerpt(id, question)))
         .thenApply(LogExcerpt.Signed.class::cast)
         .exceptionally(failure ->
-            LogExcerpt.Signed.none(
-                failure.getCause() instanceof DeviceCalls.EarlierRelease
-                    ? "the device is down, or needs an upgrade to 0.6.0"
-                    : "the device does not answer; see 'countersign status'"))
+            LogExcerpt.Signed.none("the device does not answer; see 'countersign status'"))
         .whenComplete((answer, failure) -> asking.remove(caller));
   }
 

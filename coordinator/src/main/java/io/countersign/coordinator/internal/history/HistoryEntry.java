@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param under the id of the batch or grant that it uses, or empty
  * @param approvals those that were stored and not withdrawn
  * @param reason why it failed, or empty
- * @param title what a list calls it. It is not stored, and coordinators before 0.5.0 send none
+ * @param title what a list calls it. It is not stored
  * @param file stored only if the request has a subject
  * @param underKind {@code batch} or {@code grant}, if it uses one; not stored before 0.6.0
  * @param signatureSha256 of a signed request; not stored before 0.6.0

@@ -62,9 +62,6 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
   /** Minimum interval between messages sent to one node that is behind. */
   private static final Duration TELL_AGAIN = Duration.ofMillis(400);
 
-  /** The format version from which nodes read {@link DeviceProtocol.NextRecords}. */
-  private static final int READS_RANGES = 4;
-
   public sealed interface Message {}
 
   /** Offers a configuration record that is not yet verified. */
@@ -432,11 +429,7 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
       tell(node.party(), node.role(), records.get(0), version);
     } else {
       WireMessage all = range(node.role(), node.sequence() + 1, records).orElseThrow();
-      WireMessage first = single(node.role(), records.get(0)).orElseThrow();
-      channel.tell(
-          new SecureChannel.SendRecords(
-              send(node.party(), all, Math.max(version, READS_RANGES)),
-              send(node.party(), first, version)));
+      channel.tell(send(node.party(), all, version));
     }
     return this;
   }

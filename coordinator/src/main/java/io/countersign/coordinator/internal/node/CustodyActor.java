@@ -167,10 +167,8 @@ public final class CustodyActor extends AbstractBehavior<CustodyActor.Message> {
       }
       case CustodyEffect.Unreadable e ->
           parts.auditWriter().tell(new AuditWriter.Unreadable(e.check(), e.detail()));
-      case CustodyEffect.Send e -> {
-        var send = new SecureChannel.Send(e.device(), e.message());
-        parts.channel().tell(new SecureChannel.SendRecord(send, e.version()));
-      }
+      case CustodyEffect.Send e ->
+          parts.channel().tell(new SecureChannel.Send(e.device(), e.message()));
       case CustodyEffect.Compute e -> check(e);
       case CustodyEffect.Submit e -> parts.parent().tell(new Submit(e.request(), e.content()));
       case CustodyEffect.Apply e -> {

@@ -13,11 +13,6 @@ import java.util.Optional;
  * dropped, so that a device cannot keep the coordinator busy. Not thread-safe.
  */
 final class DeviceAhead {
-  /** The format version from which devices answer {@link DeviceProtocol.AskRecord}. */
-  private static final int SERVES_RECORDS = 4;
-
-  /** The format version from which devices answer {@link RecordRange.AskRecords}. */
-  private static final int SERVES_RANGES = 5;
 
   private final String name;
   private final Ring ring;
@@ -54,17 +49,11 @@ final class DeviceAhead {
     boolean repeated = wanted == ring.sequence() + 1;
     wanted = ring.sequence() + 1;
     awaitsOne = true;
-    SecureChannel.SendRecord one = send(new DeviceProtocol.AskRecord(wanted), SERVES_RECORDS);
     if (repeated) {
-      return one;
+      return new SecureChannel.Send(name, new DeviceProtocol.AskRecord(wanted));
     }
     awaitsRange = true;
-    DeviceProtocol range = DeviceProtocol.enclose(new RecordRange.AskRecords(wanted));
-    return new SecureChannel.SendRecords(send(range, SERVES_RANGES), one);
-  }
-
-  private SecureChannel.SendRecord send(DeviceProtocol question, int formatVersion) {
-    return new SecureChannel.SendRecord(new SecureChannel.Send(name, question), formatVersion);
+    return new SecureChannel.Send(name, DeviceProtocol.enclose(new RecordRange.AskRecords(wanted)));
   }
 
   /** Keeps an answer, and returns false if it was not awaited. */

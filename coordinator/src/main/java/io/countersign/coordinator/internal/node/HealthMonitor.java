@@ -15,7 +15,6 @@ import io.countersign.coordinator.internal.health.LogHeads;
 import io.countersign.coordinator.internal.health.ProbeTracker;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.log.LogHead;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.AgentProtocol;
@@ -63,13 +62,6 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
   public record OwnLog(Supplier<LogHead> head, HeadSpeaker speaker, HeadWitness witnessed) {}
 
   private record Probe() implements Message {}
-
-  /** The newest format that each node reads. */
-  private record Formats(Map<?, ?> versions) implements Message {
-    boolean knowsSources(String node) {
-      return versions.get(node) instanceof Integer version && Feature.NODE_REPORTS.in(version);
-    }
-  }
 
   /** Probes an arming device again early, because requests may be waiting for it. */
   private record ProbeAgain(String device) implements Message {}
@@ -197,7 +189,6 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
         .onMessage(ProbeAgain.class, this::onProbeAgain)
         .onMessage(Serve.class, m -> probe())
         .onMessage(Answered.class, this::onAnswered)
-        .onMessage(Formats.class, this::onFormats)
         .onMessage(Heard.class, this::onHeard)
         .onMessage(LocksReported.class, this::onLocksReported)
         .onMessage(SourcesReported.class, this::onSourcesReported)
@@ -237,7 +228,7 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
       working.keySet().forEach(this::askForHead);
     }
     if (probe % PROBES_PER_SOURCES == 1) {
-      askSources();
+      guarded().forEach(this::askSourcesOf);
     }
     working.values().removeIf(monotonicClock.instant()::isAfter);
     publish(true);
@@ -260,28 +251,6 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
       var told = new AgentProtocol.AgentHeads(heads.forNode(node.name(), probe));
       channel.tell(new SecureChannel.Send(node.name(), told));
     }
-  }
-
-  /** In a ring of earlier records, a device or its message server may not know the question. */
-  private void askSources() {
-    if (Feature.NODE_REPORTS.in(ring.formatVersion())) {
-      guarded().forEach(this::askSourcesOf);
-    } else if (!guarded().isEmpty()) {
-      channel.tell(
-          new SecureChannel.ShowVersions(
-              getContext().messageAdapter(Map.class, Formats::new).unsafeUpcast()));
-    }
-  }
-
-  private Behavior<Message> onFormats(Formats formats) {
-    guarded().stream()
-        .filter(formats::knowsSources)
-        .filter(device ->
-            ring.messageServerOf(device).stream()
-                .map(Ring.Party::name)
-                .allMatch(formats::knowsSources))
-        .forEach(this::askSourcesOf);
-    return this;
   }
 
   private List<String> guarded() {
@@ -313,7 +282,7 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
     Answered held = returning.remove(message.from());
     if (held != null) {
       take(held);
-      askSources();
+      guarded().forEach(this::askSourcesOf);
     }
     return this;
   }

@@ -1,12 +1,9 @@
 package io.countersign.coordinator.internal.node;
 
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.form.Versions;
-import io.countersign.protocol.wire.DeviceProtocol.RouteHop;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * The configuration record format that each node announced in its latest status report. A report of
@@ -15,9 +12,6 @@ import java.util.Optional;
  */
 final class NodeVersions {
   static final Duration OLDER_EXPIRES = Duration.ofSeconds(30);
-
-  /** The format version from which nodes read {@link RouteHop}. */
-  private static final int PASSES_HOPS = 4;
 
   private record Report(int version, Duration at) {}
 
@@ -39,19 +33,6 @@ final class NodeVersions {
   boolean reads(String node, int version) {
     Report report = reports.get(node);
     return version <= (report == null ? 1 : report.version());
-  }
-
-  /** Returns a route without the devices that cannot follow it; empty if nothing is left. */
-  Optional<RouteHop> usable(String device, RouteHop route) {
-    String previous = passesHops(route.previous()) ? route.previous() : "";
-    String next = passesHops(route.next()) ? route.next() : "";
-    return passesHops(device) && !(previous.isEmpty() && next.isEmpty())
-        ? Optional.of(new RouteHop(route.request(), route.attempt(), previous, next))
-        : Optional.empty();
-  }
-
-  private boolean passesHops(String device) {
-    return reads(device, PASSES_HOPS) && reads(device + Ring.MESSAGE_SERVER_SUFFIX, PASSES_HOPS);
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.countersign.coordinator.internal.node;
 
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.rehearsal.Answer;
@@ -80,10 +79,7 @@ public final class RehearsalRelay {
           question.asksCard()
               ? new AgentProtocol.RehearseCard(slot.question)
               : new DeviceProtocol.Rehearse(slot.question);
-      // A node of an earlier release would take the message for an attack.
-      channel.accept(
-          new SecureChannel.SendRecord(
-              new SecureChannel.Send(node.get(), message), AccessPolicy.RECORD_VERSION));
+      channel.accept(new SecureChannel.Send(node.get(), message));
     }
     return slot.answer.orElse(question.unproved(Answer.PENDING, ""));
   }

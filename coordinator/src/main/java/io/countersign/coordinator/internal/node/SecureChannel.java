@@ -9,7 +9,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import io.countersign.coordinator.CoordinatorSetup;
 import io.countersign.coordinator.internal.health.ClockWatch;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.node.BatchListSender;
@@ -51,13 +50,10 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
   public record Send(String to, WireMessage message) implements Message {}
 
   /**
-   * Sends a configuration record or a question for one, but only if the node has announced that it
-   * reads this format. Either is sent again after the node's next status report.
+   * Sends configuration records, but only if the node has announced that it reads their format.
+   * They are sent again after the node's next status report.
    */
   public record SendRecord(Send send, int formatVersion) implements Message {}
-
-  /** Sends or asks for several records if the node reads that, and otherwise only the first. */
-  record SendRecords(SendRecord all, SendRecord first) implements Message {}
 
   /** Asks for the format versions that nodes have announced. */
   public record ShowVersions(ActorRef<Map<String, Integer>> replyTo) implements Message {}
@@ -120,7 +116,6 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
         .onMessage(Open.class, this::onReceived)
         .onMessage(Send.class, this::onSend)
         .onMessage(SendRecord.class, this::onSendRecord)
-        .onMessage(SendRecords.class, this::onSendRecords)
         .onMessage(ShowVersions.class, this::onShowVersions)
         .onMessage(ShowBuilds.class, this::onShowBuilds)
         .onSignal(PostStop.class, signal -> onStop())
@@ -165,12 +160,6 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
     return versions.reads(send.to(), message.formatVersion()) ? onSend(send) : this;
   }
 
-  private Behavior<Message> onSendRecords(SendRecords message) {
-    SendRecord all = message.all();
-    return onSendRecord(
-        versions.reads(all.send().to(), all.formatVersion()) ? all : message.first());
-  }
-
   private Behavior<Message> onShowBuilds(ShowBuilds message) {
     message.replyTo().tell(Map.copyOf(builds));
     return this;
@@ -184,14 +173,10 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
   private Behavior<Message> onSend(Send message) {
 
     Duration now = NodeClock.monotonic(clock);
-    if (!ContentSender.isLarge(message.message())) {
-      transmit(message.to(), lists.shortened(message.to(), message.message()));
-    } else if (versions.reads(message.to(), AccessPolicy.RECORD_VERSION)) {
+    if (ContentSender.isLarge(message.message())) {
       largeContent.send(message.to(), message.message(), now);
     } else {
-      getContext()
-          .getLog()
-          .warn("{} is not sent a CRL over 1 MiB: it is down, or needs an upgrade", message.to());
+      transmit(message.to(), lists.shortened(message.to(), message.message()));
     }
     largeContent.tick(now); // Probes pass here twice a second.
     return this;
@@ -199,13 +184,11 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
 
   private void transmit(String to, WireMessage message) {
     Optional<Ring.Party> server = ring.messageServerOf(to);
-    if (server.isPresent() && message instanceof DeviceProtocol.RouteHop wanted) {
-      versions
-          .usable(to, wanted)
-          .map(route ->
-              new ServerProtocol.PassRoute(
-                  route, ServerProtocol.Pass.of(route, endpoint.seal(to, route))))
-          .ifPresent(pass -> endpoint.send(server.get().name(), pass));
+    if (server.isPresent() && message instanceof DeviceProtocol.RouteHop route) {
+      endpoint.send(
+          server.get().name(),
+          new ServerProtocol.PassRoute(
+              route, ServerProtocol.Pass.of(route, endpoint.seal(to, route))));
     } else if (server.isPresent() && message instanceof DeviceProtocol toDevice) {
       SealedEnvelope sealed = endpoint.seal(to, toDevice);
       endpoint.send(server.get().name(), ServerProtocol.Pass.of(toDevice, sealed));

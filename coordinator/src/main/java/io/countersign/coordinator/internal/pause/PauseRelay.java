@@ -49,7 +49,7 @@ public final class PauseRelay {
 
   private static final int PER_ROUND = 4;
 
-  /** The most forged pauses shown for one device. Release 0.6.0 enforces them until they end. */
+  /** The most forged pauses shown for one device. */
   private static final int FORGED_SHOWN = Resume.MAX_PAUSES;
 
   private final Ring ring;

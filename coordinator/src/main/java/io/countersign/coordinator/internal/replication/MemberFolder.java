@@ -1,7 +1,6 @@
 package io.countersign.coordinator.internal.replication;
 
 import io.countersign.coordinator.internal.ca.ReplicatedCaStorage;
-import io.countersign.coordinator.internal.request.SubjectMark;
 import io.countersign.coordinator.internal.retention.ArchiveBatch;
 import io.countersign.coordinator.journal.FileJournalStore;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -178,8 +177,7 @@ public record MemberFolder(Path journal) {
       return;
     }
     Path aside = FileTrees.createDirectory(newSetAsideDirectory());
-    Set<Path> staying =
-        Set.of(journal.resolve(SET_ASIDE), journal.resolve(REPLICATED), SubjectMark.in(journal));
+    Set<Path> staying = Set.of(journal.resolve(SET_ASIDE), journal.resolve(REPLICATED));
     for (String name : FileTrees.names(journal)) {
       if (!name.startsWith(NAME) && !staying.contains(journal.resolve(name))) {
         DurableFiles.move(journal.resolve(name), aside.resolve(name));

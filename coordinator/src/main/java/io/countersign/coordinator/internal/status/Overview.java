@@ -19,7 +19,7 @@ import java.util.Optional;
  * The ring at a glance; the JSON of {@code GET /v1/overview}.
  *
  * @param status as for {@code GET /v1/status}
- * @param subjects true if a request may have a subject
+ * @param subjects true if a request may have a subject. Only a coordinator of 0.8.0 says false
  */
 public record Overview(
     Object status,
@@ -64,11 +64,7 @@ public record Overview(
         assessment.parties(),
         assessment.sites(),
         facts.reports().orElseThrow().oversight().grants(),
-        /* subjects= */ false);
-  }
-
-  public Overview withSubjects(boolean taken) {
-    return new Overview(status, nodes, margins, findings, plan, parties, sites, grants, taken);
+        /* subjects= */ true);
   }
 
   private static Node node(Ring.Party party, List<CountsView.NodeAges> ages) {

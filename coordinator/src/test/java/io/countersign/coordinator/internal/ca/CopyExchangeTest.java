@@ -57,7 +57,7 @@ class CopyExchangeTest implements CopyParties {
 
   @TempDir private Path folder;
   private final Map<String, StringBuilder> files = new HashMap<>();
-  private final Set<String> earlier = new HashSet<>();
+  private final Set<String> full = new HashSet<>();
   private final List<String> audited = new ArrayList<>();
   private CaDatabase database;
   private CopyExchange exchange;
@@ -278,9 +278,9 @@ class CopyExchangeTest implements CopyParties {
 
   @Test
   void oneSilentDeviceMattersIfTheOthersKeepNoCopies() {
-    earlier.addAll(ALL.subList(1, 3));
+    full.addAll(ALL.subList(1, 3));
     start("second", ALL.subList(1, 3));
-    assertThat(standing().unread()).containsExactly(ALL.get(0));
+    assertThat(standing().unread()).isEqualTo(ALL);
   }
 
   @Test
@@ -294,11 +294,11 @@ class CopyExchangeTest implements CopyParties {
   }
 
   @Test
-  void aDeviceThatWasUpgradedOrLostItsCopiesGetsThem() throws IOException {
-    earlier.add(ALL.get(0));
+  void aDeviceThatFailedOrLostItsCopiesGetsThem() throws IOException {
+    full.add(ALL.get(0));
     issue(7, 2040);
-    assertThat(standing().earlier()).containsExactly(ALL.get(0));
-    earlier.clear();
+    assertThat(standing().failing()).containsExactly(ALL.get(0));
+    full.clear();
     files.remove(ALL.get(1));
     assertThat(standing()).isEqualTo(CopyStanding.NONE);
     assertThat(files.values())
@@ -309,8 +309,8 @@ class CopyExchangeTest implements CopyParties {
   /** A page has one line. */
   @Override
   public CompletionStage<CopiesKept> call(String device, LongFunction<CopyMessage> message) {
-    if (earlier.contains(device)) {
-      return CompletableFuture.failedFuture(new DeviceCalls.EarlierRelease());
+    if (full.contains(device)) {
+      return CompletableFuture.failedFuture(new CopyScan.NotKept());
     }
     StringBuilder file = files.computeIfAbsent(device, name -> new StringBuilder());
     CopyMessage asked = message.apply(1);

@@ -194,11 +194,7 @@ class ConfigDistributorIT {
     var range =
         new SecureChannel.Send(
             device, DeviceProtocol.enclose(new RecordRange.AskRecords(sequence)));
-    var forOlderBuild = new SecureChannel.Send(device, new DeviceProtocol.AskRecord(sequence));
-    channel.expectMessage(
-        new SecureChannel.SendRecords(
-            new SecureChannel.SendRecord(range, 5),
-            new SecureChannel.SendRecord(forOlderBuild, 4)));
+    channel.expectMessage(range);
   }
 
   /** Returns records 1 to 3. */
@@ -279,8 +275,12 @@ class ConfigDistributorIT {
     var range = new DeviceProtocol.NextRecords(1, List.of(first));
     assertThat(device.answered(range)).isFalse();
 
-    assertThat(device.ask()).isInstanceOf(SecureChannel.SendRecords.class);
-    assertThat(device.ask()).isInstanceOf(SecureChannel.SendRecord.class);
+    assertThat(device.ask())
+        .isEqualTo(
+            new SecureChannel.Send(
+                "device-1", DeviceProtocol.enclose(new RecordRange.AskRecords(1))));
+    assertThat(device.ask())
+        .isEqualTo(new SecureChannel.Send("device-1", new DeviceProtocol.AskRecord(1)));
 
     assertThat(device.answered(range)).isTrue();
     assertThat(device.answered(range)).isFalse();
@@ -328,11 +328,7 @@ class ConfigDistributorIT {
     var all =
         new SecureChannel.Send(
             "device-1", new DeviceProtocol.NextRecords(1, List.of(first, second)));
-    var forOlderBuild = new SecureChannel.Send("device-1", new DeviceProtocol.NextRecord(first));
-    channel.expectMessage(
-        new SecureChannel.SendRecords(
-            new SecureChannel.SendRecord(all, 4),
-            new SecureChannel.SendRecord(forOlderBuild, ring.formatVersion())));
+    channel.expectMessage(new SecureChannel.SendRecord(all, ring.formatVersion()));
     distributor.tell(new ConfigDistributor.Behind("agents-1", Role.AGENTS, 1));
     assertThat(told(1)).containsEntry("agents-1", new AgentProtocol.AgentNextRecord(second));
     for (int i = 0; i < 20; i++) {

@@ -107,13 +107,6 @@ final class Issuance {
     compromised.catchUp();
     compromised.requireOtherKey(content);
     ValidatorReports reports = ring.ask(asked);
-    if (earlier.isEmpty()
-        && reports.reports().stream().anyMatch(report -> report.error().equals("malformed"))) {
-      // A site still runs release 0.3.0, and its device may be needed.
-      form = AcmeProfile.Form.FIRST_NAME;
-      content = plain.toBeSigned(terms);
-      reports = ring.ask(plain);
-    }
     Optional<AcmeException> problem = reports.problem(terms);
     if (problem.isPresent()) {
       throw problem.get();

@@ -75,9 +75,6 @@ final class AcmeFixture implements Issuing, AutoCloseable {
   final List<BigInteger> compromised = new ArrayList<>();
   final List<BigInteger> responses = new ArrayList<>();
 
-  /** Validators that answer as release 0.3.0 does. */
-  final Set<String> earlier = new HashSet<>();
-
   Consumer<String> beforeWrite = name -> {};
   AcmeRoutes routes;
   ValidatorQuestion lastQuestion;
@@ -224,9 +221,6 @@ final class AcmeFixture implements Issuing, AutoCloseable {
         validators.keySet().stream()
             .filter(node -> !silent.contains(node))
             .map(node -> {
-              if (earlier.contains(node) && question instanceof ValidatorQuestion.FinalizeAs) {
-                return new ValidatorReports.Report(node, Octets.EMPTY, "malformed", "unknown step");
-              }
               var found = validators.get(node).answer(terms(), Octets.of(Json.write(question)));
               return new ValidatorReports.Report(
                   node, found.statement(), found.error(), found.detail());

@@ -120,20 +120,6 @@ class IdentifiersIT {
   }
 
   @Test
-  void validatorsOfRelease030LeaveATlsChallengePending() {
-    ValidatorReports reports =
-        new ValidatorReports(
-            server.validators.keySet().stream()
-                .map(node ->
-                    new ValidatorReports.Report(
-                        node, Octets.EMPTY, "malformed", "the order has no such challenge"))
-                .toList());
-    var problem = reports.problem(server.terms()).orElseThrow();
-    assertThat(problem.status()).isEqualTo(503);
-    assertThat(problem.detail()).contains("upgrade it");
-  }
-
-  @Test
   void aChainThatIsLimitedToDnsNamesGetsNoOrderForAnAddress() throws Exception {
     byte[] limited =
         new TestLimits.Tbs(Instant.now())

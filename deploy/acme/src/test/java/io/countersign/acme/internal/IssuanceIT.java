@@ -51,22 +51,20 @@ class IssuanceIT {
   }
 
   @Test
-  void theCommonNameIsTheCsrsOnceAllValidatorsKnowThatForm() throws Exception {
+  void theCommonNameIsTheCsrs() throws Exception {
     assertThat(subjectOfTwoNames()).isEqualTo("CN=" + NAME);
-    server.earlier.add("agents-1");
-    assertThat(subjectOfTwoNames()).isEqualTo("CN=a.test");
   }
 
   @Test
   void aSigningThatIsTriedAgainAsksForTheSameCertificate() throws Exception {
-    server.earlier.add("agents-1");
+
     server.deaf = true;
     var order = client.order("a.test", NAME);
     client.prove(order, 0, server.webRoot);
     client.prove(order, 1, server.webRoot);
     byte[] csr = AcmeClient.request(new X500Name("CN=" + NAME), newKey(), "a.test", NAME);
     client.post(order.text("/finalize"), Map.of("csr", AcmeMessage.base64(csr)));
-    server.earlier.clear();
+
     server.deaf = false;
     restart(Duration.ZERO);
 

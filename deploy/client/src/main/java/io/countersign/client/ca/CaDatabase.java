@@ -93,22 +93,17 @@ final class CaDatabase {
       return issuer.get();
     }
     known.ifPresent(this::requireNoLostIssuer);
-    if (known.filter(all -> !all.copies().earlier().isEmpty()).isPresent()) {
-      throw new IllegalArgumentException(
-          "key %1$s has no CA certificate, and devices of an earlier release cannot tell if it had one. If it did, run 'countersign ca import --key %1$s CHAIN' with the published one; for a new CA, see 'countersign ca --help'"
-              .formatted(key.name()));
-    }
     throw new IllegalArgumentException(
         "key %s is not a CA yet: run 'countersign ca init', or 'ca csr' and 'ca import'"
             .formatted(key.name()));
   }
 
-  /** Has the database compared with the devices, if the coordinator can do that. */
+  /** Has the database compared with the devices; empty if the coordinator does not answer. */
   Optional<DeviceCrls> compared() throws InterruptedException {
     try {
       return Optional.of(atDevices());
     } catch (ClientException unanswered) {
-      return Optional.empty(); // As from a coordinator of release 0.2.0.
+      return Optional.empty();
     }
   }
 
@@ -149,11 +144,6 @@ final class CaDatabase {
       return DeviceCrls.read(ring.get(path(DeviceCrls.RESOURCE)));
     } catch (IllegalArgumentException e) {
       throw invalid("a list of revocations (" + Causes.of(e) + ")");
-    } catch (ClientException e) {
-      throw e.status() == NOT_FOUND
-          ? new ClientException(
-              e.code(), NOT_FOUND, "the coordinator cannot ask the devices for CRLs: upgrade it")
-          : e;
     }
   }
 

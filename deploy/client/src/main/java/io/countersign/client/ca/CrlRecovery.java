@@ -34,9 +34,7 @@ record CrlRecovery(BigInteger number, Map<BigInteger, Revocation> revocations) {
       Consumer<String> notes) {
     if (known.devices().isEmpty()) {
       throw new ClientException(
-          "unreachable",
-          UNAVAILABLE,
-          "no device has said which CRLs it knows: start the devices, or upgrade them");
+          "unreachable", UNAVAILABLE, "no device has said which CRLs it knows: start the devices");
     }
     if (!known.silent().isEmpty()) {
       notes.accept(

@@ -52,7 +52,7 @@ record StatusCheck(CaRing ring, CaDatabase database) {
     try {
       known = database.atDevices();
     } catch (ClientException unanswered) {
-      // As from a coordinator of release 0.2.0. The devices still check when they sign.
+      // The devices still check when they sign.
       return Optional.empty();
     }
     boolean loses = known.missing().stream().anyMatch(entry -> undoes.test(entry.serial()));

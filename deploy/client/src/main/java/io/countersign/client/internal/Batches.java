@@ -132,7 +132,7 @@ public final class Batches {
         BatchRule.require(batch, slot, items.get(slot).content());
       }
     } catch (EvidenceException e) {
-      throw MandateSupport.refusal(String.valueOf(e.getMessage()));
+      throw Refusals.of(String.valueOf(e.getMessage()));
     }
   }
 
@@ -151,7 +151,7 @@ public final class Batches {
           SigningRule.check(
               keySet, access.request(key, item, options), item.content().orElse(null));
       if (violation.isPresent()) {
-        throw MandateSupport.refusal(item.name() + ": " + violation.get().detail());
+        throw Refusals.of(item.name() + ": " + violation.get().detail());
       }
     }
   }
@@ -312,7 +312,6 @@ public final class Batches {
       throws InterruptedException {
     Mandate mandate = mandate(parent, items.listed());
     int count = items.stored().size();
-    MandateSupport.require(access);
     Instant deadline = Instant.now().plus(wait);
     Answer batch =
         access.submitter().send(parent, Optional.of(mandate.content()), Map.of(), wait, seen);
@@ -384,7 +383,7 @@ public final class Batches {
         }
         return answer;
       } catch (ClientException e) {
-        if (e.status() != MandateSupport.REFUSED) {
+        if (e.status() != Refusals.STATUS) {
           stalled.set(true);
           throw e;
         }

@@ -2,7 +2,6 @@ package io.countersign.client.internal;
 
 import io.countersign.client.ClientException;
 import io.countersign.protocol.evidence.Json;
-import io.countersign.protocol.evidence.internal.form.Remarks;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.net.http.HttpRequest;
 import java.time.Duration;
@@ -151,16 +150,7 @@ public final class Coordinators {
   byte[] submit(
       String signedRequest, @Nullable Octets content, Map<String, Object> fields, Duration wait)
       throws InterruptedException {
-    if (connections.size() > 1 && Notes.isIn(signedRequest)) {
-      Notes.requireReaders(connections);
-    }
-    try {
-      return post("/v1/requests", wait, submission(signedRequest, content, fields));
-    } catch (ClientException e) {
-      throw Remarks.isUnread(e) && Notes.isIn(signedRequest)
-          ? Notes.unreadableBy("the coordinator")
-          : e;
-    }
+    return post("/v1/requests", wait, submission(signedRequest, content, fields));
   }
 
   static Map<String, Object> submission(

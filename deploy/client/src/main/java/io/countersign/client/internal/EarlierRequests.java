@@ -1,6 +1,5 @@
 package io.countersign.client.internal;
 
-import io.countersign.client.ClientException;
 import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -17,7 +16,6 @@ import java.util.function.Predicate;
  * job of this pipeline run. Resuming one keeps its approvals.
  */
 record EarlierRequests(RingAccess access) {
-  private static final List<Integer> NO_LIST = List.of(404, 405);
 
   private record Listed(List<View> requests) {}
 
@@ -56,15 +54,7 @@ record EarlierRequests(RingAccess access) {
 
   private List<Found> find(SigningRequest wanted, Predicate<View> counts)
       throws InterruptedException {
-    byte[] answer;
-    try {
-      answer = access.coordinators().get("/v1/requests?size=" + wanted.size(), Duration.ZERO);
-    } catch (ClientException e) {
-      if (NO_LIST.contains(e.status())) {
-        return List.of(); // Release 0.3.0 lists nothing for a job.
-      }
-      throw e;
-    }
+    byte[] answer = access.coordinators().get("/v1/requests?size=" + wanted.size(), Duration.ZERO);
     List<Found> found = new ArrayList<>();
     for (View view : Json.readIgnoringUnknown("api", answer, Listed.class).requests()) {
       if (view.key().equals(wanted.key())

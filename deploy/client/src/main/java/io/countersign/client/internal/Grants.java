@@ -148,7 +148,6 @@ public final class Grants {
    */
   public static Reply ask(RingAccess access, Spec spec, Duration wait, Consumer<Answer> seen)
       throws IOException, InterruptedException {
-    MandateSupport.require(access);
     SignedRequest request =
         access.pending().of(spec.parameters(), spec.note(), () -> request(access, spec));
     Octets content = spec.terms(access.requester(), request.request().notBefore()).encode();
@@ -192,14 +191,8 @@ public final class Grants {
   }
 
   private static Listing list(Coordinators coordinators, String query) throws InterruptedException {
-    try {
-      return Json.readIgnoringUnknown(
-          "api", coordinators.get(PATH + "grants" + query, Duration.ZERO), Listing.class);
-    } catch (ClientException e) {
-      throw e.code().equals("not-found")
-          ? MandateSupport.refusal("grants need a newer Countersign on the coordinator: upgrade it")
-          : e;
-    }
+    return Json.readIgnoringUnknown(
+        "api", coordinators.get(PATH + "grants" + query, Duration.ZERO), Listing.class);
   }
 
   /**
@@ -268,7 +261,7 @@ public final class Grants {
     RequestStatus status = Answer.of(coordinators.get(PATH + id, Duration.ZERO)).status();
     throw status.reason().isEmpty()
         ? noGrant(id)
-        : MandateSupport.refusal("grant " + id + " is " + status.state() + ": " + status.reason());
+        : Refusals.of("grant " + id + " is " + status.state() + ": " + status.reason());
   }
 
   /** Prefers a grant in which the document has a slot, and then the first of the list. */
@@ -288,7 +281,7 @@ public final class Grants {
                 .map(grant ->
                     "grant " + grant.id() + " " + grant.objection(request, now).orElseThrow())
                 .collect(Collectors.joining("; "));
-    throw MandateSupport.refusal(why + ". Ask for one with 'countersign request grant'");
+    throw Refusals.of(why + ". Ask for one with 'countersign request grant'");
   }
 
   /** Returns the copy of a request that is sent under a grant. It is the same each time. */
@@ -322,7 +315,6 @@ public final class Grants {
   }
 
   private static ClientException noGrant(String id) {
-    return MandateSupport.refusal(
-        "request " + id + " is not a grant: see 'countersign request grant list'");
+    return Refusals.of("request " + id + " is not a grant: see 'countersign request grant list'");
   }
 }

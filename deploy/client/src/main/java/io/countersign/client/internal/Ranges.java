@@ -33,7 +33,7 @@ final class Ranges {
   private final Uploads uploads;
   private final Call call;
 
-  /** True once a coordinator has refused a whole call, as one of 0.2.0 does. */
+  /** True once a coordinator has refused a whole call. */
   private volatile boolean refused;
 
   /** The call {@code POST /v1/requests/range}. */

@@ -283,7 +283,6 @@ public final class ReleaseRequests {
   public List<Reply> approval(Duration wait, Function<String, Consumer<Answer>> progress)
       throws IOException, InterruptedException {
     Deadline end = Deadline.after(wait);
-    MandateSupport.require(access);
     store();
     List<Answer> answers = submit(wait);
     List<Consumer<Answer>> seen = batches.stream().map(Asked::key).map(progress).toList();

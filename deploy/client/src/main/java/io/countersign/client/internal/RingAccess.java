@@ -68,7 +68,7 @@ public final class RingAccess implements AutoCloseable {
     connect =
         (name, address) -> new CoordinatorConnection(name, address, ring, tls, records, clock);
     coordinators = new Coordinators(connections(addresses));
-    conditions = new Conditions(coordinators);
+    conditions = new Conditions();
     subjects = new Subjects(ring, coordinators);
     pending =
         new PendingRequests(directory.resolve("requests"), ring, requester, identity, clock)
@@ -95,7 +95,7 @@ public final class RingAccess implements AutoCloseable {
     this.identity = identity;
     this.connect = connect;
     coordinators = new Coordinators(connections(addresses));
-    conditions = new Conditions(coordinators);
+    conditions = new Conditions();
     subjects = new Subjects(ring, coordinators);
     pending =
         new PendingRequests(directory.resolve("requests"), ring, requester, identity, job, clock)
@@ -272,7 +272,7 @@ public final class RingAccess implements AutoCloseable {
       Consumer<Answer> seen)
       throws IOException, InterruptedException {
     long known = ring.sequence();
-    if (wasConfirmed && conditions.areTaken(ring.formatVersion())) {
+    if (wasConfirmed) {
       AtomicBoolean accepted = new AtomicBoolean();
       try {
         // Another process may have stored a newer record, and a request that rests on it.
@@ -294,7 +294,7 @@ public final class RingAccess implements AutoCloseable {
       } catch (ClientException e) {
         if (accepted.get()
             || e.transientFailure()
-            || !(conditions.failed("outdated-record", e) || findsRecordAfter(known))) {
+            || !(e.code().equals("outdated-record") || findsRecordAfter(known))) {
           throw e;
         }
       } catch (IllegalArgumentException | EvidenceException e) {

@@ -1,7 +1,6 @@
 package io.countersign.client.internal;
 
 import io.countersign.client.ClientException;
-import io.countersign.protocol.evidence.internal.form.Remarks;
 import java.io.IOException;
 
 /**
@@ -22,9 +21,6 @@ public interface StoredRequest {
 
   /** Handles a failed submission, and returns the failure to throw. */
   default ClientException rejected(ClientException failure) throws IOException {
-    if (CheckCodes.of(failure).equals(Remarks.OLDER_NODES)) {
-      forget(); // Or a run without the note would send it again.
-    }
     return failure;
   }
 }

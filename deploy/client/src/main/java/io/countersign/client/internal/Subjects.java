@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether the client sends a request with its subject, the field that describes the file
- * behind the bytes to sign. Older rings reject the field, so for those it asks the coordinator and
- * caches the answer. Thread-safe.
+ * behind the bytes to sign. A coordinator of 0.8.0 may refuse the field before record version 5, so
+ * in such a ring it asks the coordinator and caches the answer. Thread-safe.
  */
 final class Subjects {
   /** Other formats keep their requests' names, which existing rules of machines may match. */

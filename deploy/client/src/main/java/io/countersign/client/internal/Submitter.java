@@ -24,7 +24,7 @@ public final class Submitter {
   private final Map<String, Object> fieldsOfRun;
 
   public Submitter(Coordinators coordinators, PendingRequests pending, Clock clock) {
-    this(coordinators, pending, clock, new Conditions(coordinators), Map.of());
+    this(coordinators, pending, clock, new Conditions(), Map.of());
   }
 
   /**
@@ -69,7 +69,7 @@ public final class Submitter {
           return sendUse(again.get(), request, content, Map.of("ifGrants", last.tag()), wait, seen);
         }
       } catch (ClientException e) {
-        if (!conditions.failed("outdated-grants", e)) {
+        if (!e.code().equals("outdated-grants")) {
           throw e;
         }
       }

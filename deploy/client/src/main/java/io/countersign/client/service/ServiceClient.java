@@ -246,7 +246,7 @@ public final class ServiceClient implements AutoCloseable {
     HttpRequest.BodyPublisher content = HttpRequest.BodyPublishers.ofFile(file);
     Map<String, Object> fields = fields(sentence);
     if (context != null) {
-      // In the query, because a 0.2.0 service refuses an unknown field but ignores a header.
+
       fields.put("context", Base64.getEncoder().encodeToString(context));
     }
     String query =

@@ -126,7 +126,6 @@ class CertificateAuthorityIT {
 
   @Test
   void aListingFiltersByStateAndGoesOnWhereItStopped() throws Exception {
-    ring.hasInventory = true;
     for (int days = 1; days <= 12; days++) {
       CertificateRequest request = KEY.withSubject("CN=d" + 5 * days + ".example.com");
       done(ca.issue(request, SERVER.withLifetime(Duration.ofDays(5L * days))));
@@ -456,7 +455,6 @@ class CertificateAuthorityIT {
     X509Certificate one = issue("one");
     done(revoke(ca, one, RevocationReason.SUPERSEDED));
     done(on("ca", 91).crl(CrlOptions.DEFAULT));
-    ring.hasInventory = true;
     ring.asked.clear();
 
     assertThat(done(on("ca", 92).crl(CrlOptions.DEFAULT.withDropExpired(true))).entries())
@@ -472,19 +470,16 @@ class CertificateAuthorityIT {
   }
 
   @Test
-  void aCoordinatorThatCannotSearchGivesTheSameResult() throws Exception {
+  void aSearchDropsWhatDoesNotMatch() throws Exception {
     X509Certificate one = issue("one");
     issue("two");
     CertificateQuery query =
         CertificateQuery.all(CertificateType.X509)
             .withSubjects(List.of("one.example.com", "ONE.example.com"), List.of(), List.of());
 
-    for (boolean searching : List.of(false, true)) {
-      ring.hasInventory = searching;
-      assertThat(Searches.of(ca).inventory().find(query))
-          .map(Searches.of(ca).inventory()::x509)
-          .containsExactly(one);
-    }
+    assertThat(Searches.of(ca).inventory().find(query))
+        .map(Searches.of(ca).inventory()::x509)
+        .containsExactly(one);
   }
 
   @Test

@@ -39,9 +39,6 @@ final class FakeRing implements CaRing {
   /** Serial numbers, in hexadecimal, whose entries the database cannot read. */
   final List<String> damaged = new ArrayList<>();
 
-  /** False for release 0.3.0. Otherwise every search is answered with all certificates. */
-  boolean hasInventory;
-
   final List<String> asked = new ArrayList<>();
   final List<String> cancelled = new ArrayList<>();
   final List<String> requestKeys = new ArrayList<>();
@@ -101,13 +98,14 @@ final class FakeRing implements CaRing {
   @Override
   public byte[] get(String path) {
     asked.add(path);
-    if (!hasDatabase || (!hasInventory && path.contains("/inventory"))) {
+    if (!hasDatabase) {
       throw new ClientException("not-found", 404, "no such path");
     }
     if (damaged.stream().anyMatch(path::contains)) {
       throw new ClientException("refused", 422, "ca:damaged: the entry is damaged");
     }
-    if (path.contains("?")) {
+    if (path.contains("?")) { // Every search is answered with all certificates.
+
       String prefix =
           path.substring(0, path.indexOf('?')).replace("inventory", "certificates") + "/";
       String next =

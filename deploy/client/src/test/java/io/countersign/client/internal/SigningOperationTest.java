@@ -90,20 +90,6 @@ class SigningOperationTest {
   }
 
   @Test
-  void forgetsARequestWhoseNoteTheRingCannotRead() {
-    SigningOperation refused =
-        new SigningOperation(
-            stored,
-            (wait, seen) -> {
-              throw Notes.unreadableBy("amber");
-            });
-
-    assertThatThrownBy(() -> refused.ask(Duration.ZERO, seen -> {}))
-        .hasMessageContaining("leave the note out");
-    assertThat(steps).containsExactly("forget");
-  }
-
-  @Test
   void keepsAnAcceptedRequestWhenALaterCallIsRefused() {
     SigningOperation refused =
         new SigningOperation(

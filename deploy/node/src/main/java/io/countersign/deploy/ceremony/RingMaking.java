@@ -1,6 +1,5 @@
 package io.countersign.deploy.ceremony;
 
-import io.countersign.coordinator.internal.request.SubjectMark;
 import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.MakingFolder;
 import io.countersign.deploy.local.PrivateFiles;
@@ -142,10 +141,6 @@ public final class RingMaking {
       PrivateFiles.folder(records.resolveSibling(""));
       PrivateFiles.move(Records.folder(inside, plan), records);
       making.become(target);
-      for (RingFolder.NodeFolder coordinator : target.coordinators()) {
-        Path journal = PrivateFiles.folder(coordinator.path().resolve("journal"));
-        PrivateFiles.replace(SubjectMark.in(journal), "");
-      }
       return target;
     } catch (ClosedByInterruptException | FileLockInterruptionException e) {
       InterruptedException interrupted =

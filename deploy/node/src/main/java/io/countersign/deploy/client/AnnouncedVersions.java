@@ -53,8 +53,8 @@ final class AnnouncedVersions {
         formats.nodes().forEach((node, version) -> versions.merge(node, version, Math::min));
         versions.put(line.coordinator(), formats.coordinator());
       } catch (ClientException e) {
-        // The first release has no such route, whether it serves or stands by.
-        if (e.status() == NOT_FOUND || e.code().equals("standby")) {
+        if (e.status() == NOT_FOUND) { // Release 0.1.0, which is then named as too old.
+
           versions.put(line.coordinator(), 1);
         } else if (!e.transientFailure()) {
           throw e;

@@ -272,7 +272,12 @@ public final class ApiClient {
 
   /** The latest version of the ring's records that each node reads; unknown nodes are left out. */
   public Map<String, Integer> formatVersions() throws InterruptedException {
-    return translating(() -> AnnouncedVersions.of(coordinators.connections()));
+    return formatVersions(name -> true);
+  }
+
+  /** The same, as the coordinators that {@code ask} selects by name know it. */
+  public Map<String, Integer> formatVersions(Predicate<String> ask) throws InterruptedException {
+    return translating(() -> AnnouncedVersions.of(connections(ask)));
   }
 
   /**
@@ -281,8 +286,13 @@ public final class ApiClient {
    * @param ask selects, by name, the coordinators to ask
    */
   public Map<String, String> builds(Predicate<String> ask) throws InterruptedException {
-    return AnnouncedVersions.builds(
-        coordinators.connections().stream().filter(line -> ask.test(line.coordinator())).toList());
+    return AnnouncedVersions.builds(connections(ask));
+  }
+
+  private List<CoordinatorConnection> connections(Predicate<String> ask) {
+    return coordinators.connections().stream()
+        .filter(line -> ask.test(line.coordinator()))
+        .toList();
   }
 
   private record Tokens(List<TokenView> tokens) {}
@@ -318,55 +328,24 @@ public final class ApiClient {
     return read(get("/v1/custody", Duration.ZERO), CustodyView.class);
   }
 
-  /**
-   * Returns the devices' statements about records, unverified; none from a coordinator of an
-   * earlier release. The type is internal.
-   */
+  /** Returns the devices' statements about records, unverified. The type is internal. */
   public RecordProgress progress() throws InterruptedException {
-    try {
-      return read(get("/v1/records/progress", Duration.ZERO), RecordProgress.class);
-    } catch (ApiException e) {
-      if (e.status() != NOT_FOUND) {
-        throw e;
-      }
-      return new RecordProgress(-1, List.of(), List.of());
-    }
+    return read(get("/v1/records/progress", Duration.ZERO), RecordProgress.class);
   }
 
-  /** Returns the evidence of the parties; none if a release does not say. The type is internal. */
+  /** Returns the evidence of the parties. The type is internal. */
   public Signs signs() throws InterruptedException {
-    try {
-      return read(get("/v1/signs", Duration.ZERO), Signs.class);
-    } catch (ApiException e) {
-      if (e.status() != NOT_FOUND) {
-        throw e;
-      }
-      return Signs.NONE;
-    }
+    return read(get("/v1/signs", Duration.ZERO), Signs.class);
   }
 
-  /** Returns live grants and differing builds; none before release 0.6.0. The type is internal. */
+  /** Returns live grants and differing builds. The type is internal. */
   public Oversight oversight() throws InterruptedException {
-    try {
-      return read(get("/v1/oversight", Duration.ZERO), Oversight.class);
-    } catch (ApiException e) {
-      if (e.status() != NOT_FOUND) {
-        throw e;
-      }
-      return Oversight.NONE;
-    }
+    return read(get("/v1/oversight", Duration.ZERO), Oversight.class);
   }
 
-  /** Returns why old requests cannot be archived; empty if they can, or a release does not say. */
+  /** Returns why old requests cannot be archived; empty if they can. */
   public String archivingFailure() throws InterruptedException {
-    try {
-      return read(get("/v1/archiving", Duration.ZERO), ArchivingView.class).failure();
-    } catch (ApiException e) {
-      if (e.status() != NOT_FOUND) {
-        throw e;
-      }
-      return "";
-    }
+    return read(get("/v1/archiving", Duration.ZERO), ArchivingView.class).failure();
   }
 
   /**
@@ -398,14 +377,7 @@ public final class ApiClient {
 
   /** Lists the pauses in force and the latest that ended. The type is internal. */
   public List<PauseView> pauses() throws InterruptedException {
-    try {
-      return read(get("/v1/pauses", Duration.ZERO), PauseView.Listing.class).pauses();
-    } catch (ApiException e) {
-      if (e.status() != NOT_FOUND) {
-        throw e;
-      }
-      return List.of();
-    }
+    return read(get("/v1/pauses", Duration.ZERO), PauseView.Listing.class).pauses();
   }
 
   /** Passes on a rehearsal's question, and returns its answer so far. The types are internal. */

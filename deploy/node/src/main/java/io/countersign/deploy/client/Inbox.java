@@ -201,16 +201,8 @@ public final class Inbox {
 
   /** Returns a key's OpenPGP certificate, unchecked, if the coordinator gives one. */
   public Optional<Octets> openPgpCertificate(String key) throws InterruptedException {
-    try {
-      return find("/v1/keys/" + key + "/openpgp")
-          .map(body -> read(body, StoredCertificate.class).certificate());
-    } catch (ApiException e) {
-      // A coordinator before 0.6.0 takes this call only from a requester.
-      if (e.status() == 400 || e.status() == 401) {
-        return Optional.empty();
-      }
-      throw e;
-    }
+    return find("/v1/keys/" + key + "/openpgp")
+        .map(body -> read(body, StoredCertificate.class).certificate());
   }
 
   private Optional<byte[]> find(String target) throws InterruptedException {
@@ -253,16 +245,15 @@ public final class Inbox {
 
   /** Lists the pauses in force and the latest that ended, unverified. The type is internal. */
   public List<PauseView> pauses() throws InterruptedException {
-    return find(PATH + "/pauses").map(Inbox::readPauses).orElse(List.of());
+    return readPauses(call(PATH + "/pauses", "", Duration.ZERO));
   }
 
   /**
-   * Lists the requests that end with one pause, or else with all, unverified. Empty for a
-   * coordinator of 0.6.0. The type is internal.
+   * Lists the requests that end with one pause, or else with all, unverified. The type is internal.
    */
-  public Optional<HeldRequests> held(Optional<String> pause) throws InterruptedException {
-    return find(PATH + "/pauses/requests" + pause.map(id -> "?pause=" + id).orElse(""))
-        .map(body -> read(body, HeldRequests.class));
+  public HeldRequests held(Optional<String> pause) throws InterruptedException {
+    String target = PATH + "/pauses/requests" + pause.map(id -> "?pause=" + id).orElse("");
+    return read(call(target, "", Duration.ZERO), HeldRequests.class);
   }
 
   /** Submits a pause that this card signed, and returns the {@link #pauses}. Idempotent. */

@@ -131,7 +131,7 @@ public final class JavaCommand implements NodeCommand {
     return builder.start();
   }
 
-  /** Returns false for release 0.6.0 and earlier, to which a node may be taken back. */
+  /** Returns false for release 0.6.0 and earlier, which a stored ring may have as its choice. */
   private static boolean hasDeviceMain(Path build) throws IOException {
     for (Path library : BuildChoice.classPath(build)) {
       if (library.getFileName().toString().startsWith("deploy-node-")) {

@@ -8,7 +8,6 @@ import java.util.Optional;
  *
  * @param rebuilding devices that have returned a lost certificate, and are not read to the end yet
  * @param unread devices whose copies were not compared; empty while the others suffice
- * @param earlier devices of a release that keeps no copies
  * @param failing devices that cannot store or read copies
  * @param chainAt devices that have a chain while the database has none
  * @param uncompared devices whose copies were not compared, even if the others suffice
@@ -19,15 +18,13 @@ import java.util.Optional;
 public record CopyStanding(
     List<String> rebuilding,
     List<String> unread,
-    List<String> earlier,
     List<String> failing,
     List<String> chainAt,
     List<String> uncompared,
     List<String> damaged,
     boolean beganLate) {
   public static final CopyStanding NONE =
-      new CopyStanding(
-          List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), false);
+      new CopyStanding(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), false);
 
   /**
    * Returns a warning that names the missing certificates whose copies are damaged, if there are

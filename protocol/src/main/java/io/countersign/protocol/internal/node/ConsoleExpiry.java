@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * Encodes the expiry of the web console's certificate as an entry in the list of cards that an
- * approvers' node reports. No card can have the entry's name, so earlier releases ignore it.
+ * approvers' node reports. No card can have the entry's name.
  */
 public final class ConsoleExpiry {
   public static final String NAME = "/console";

@@ -2,8 +2,6 @@ package io.countersign.protocol.internal.node;
 
 /** The query and reply with which a coordinator fetches an excerpt of a device's audit log. */
 public sealed interface ExcerptMessage {
-  /** The format version that a device must announce before it is asked. */
-  int SINCE_VERSION = 6;
 
   record AskExcerpt(long id, LogQuestion question) implements ExcerptMessage {}
 

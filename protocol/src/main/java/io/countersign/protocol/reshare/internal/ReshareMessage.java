@@ -30,11 +30,6 @@ public sealed interface ReshareMessage {
   /** Returns the number of the new epoch, which also numbers the runs of an order. */
   int epoch();
 
-  /** Returns true if only a device that reads records of version 4 understands this message. */
-  default boolean needsVersion4() {
-    return this instanceof AskApplied || this instanceof Settle;
-  }
-
   /** Wraps this message for sending. */
   default DeviceProtocol.Reshare wire() {
     return new DeviceProtocol.Reshare(getClass().getSimpleName(), Octets.of(Wire.encode(this)));

@@ -39,7 +39,7 @@ public record SignedKey(String device, Octets key, Octets signature) {
     return new SignedKey(device, key, ContinuityKeys.withVoucher(signature, voucher));
   }
 
-  /** Returns this key as targets get it, in the form that release 0.3.0 reads too. */
+  /** Returns this key as targets get it. */
   public SignedKey withoutVouchers(Ring ring, ReshareOrder order) {
     return new SignedKey(
         device, key, ContinuityKeys.withoutVouchers(ring, order.name(), device, signature));

@@ -13,8 +13,7 @@ import java.util.Optional;
 /**
  * The file by which a site's operator pauses their own signing device. The device is paused while
  * the file exists, and the text says who paused, when and why. Once it has logged the pause, the
- * device confirms it by copying the text to a second file. Releases before 0.6.0 ignore the pause,
- * and so confirm nothing.
+ * device confirms it by copying the text to a second file.
  */
 public record PauseFile(Path path) {
   private static final int MAX_BYTES = 1024;
@@ -30,8 +29,8 @@ public record PauseFile(Path path) {
   }
 
   /**
-   * Stores the confirmation beside the pause, where the command of 0.6.0 looks, or else in {@code
-   * run}. A systemd unit may delete files at the top of its directory, but not create them.
+   * Stores the confirmation beside the pause, or else in {@code run}. A systemd unit may delete
+   * files at the top of its directory, but not create them.
    */
   public void confirm(Optional<String> text) throws IOException {
     loggedIn("run").write(Optional.empty());

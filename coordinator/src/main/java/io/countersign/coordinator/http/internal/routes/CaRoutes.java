@@ -228,7 +228,7 @@ final class CaRoutes {
     return Problem.notYet("the CA database has no " + what + " for key " + key.name());
   }
 
-  /** An ACME server adds its report as a query, which a coordinator of release 0.3.0 ignores. */
+  /** An ACME server adds its report as a query. */
   private CompletionStage<Reply> readiness(Request request, String requester, Ring.KeySet key) {
     Optional<String> until = request.query().get("tlsUntil");
     if (until.isPresent()) {

@@ -43,7 +43,7 @@ final class Callers {
     stored.ifPresent(uses -> uses.note(name));
   }
 
-  /** Notes the state that a crypto service reports. Older versions of Countersign send none. */
+  /** Notes the state that a crypto service reports. */
   void reported(String service, String state) {
     states.put(service, state.matches("[a-z-]{1,20}") ? state : "");
   }

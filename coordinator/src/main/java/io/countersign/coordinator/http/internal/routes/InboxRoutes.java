@@ -24,7 +24,6 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.change.Renewal;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.thresholdrsa.Threshold;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +33,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Serves {@code /v1/inbox}, where approvers read and decide requests. Each call is signed by the
@@ -259,20 +257,7 @@ final class InboxRoutes {
         .read(request, card, EvidenceBody.class)
         .thenCompose(body ->
             caller(request, Optional.of(body.evidence()))
-                .thenCompose(caller -> requireReaders(caller, body.evidence()))
                 .thenCompose(caller -> decide(caller, id, type, body.evidence())));
-  }
-
-  /** Refuses a comment that a node cannot read. Each device takes an approval and an answer. */
-  private CompletionStage<Caller> requireReaders(Caller caller, String evidence) {
-    return new RemarkAdmission(asker, setup.ring())
-        .refusal(Stream.of(evidence.split(" ", 2 * Threshold.DEVICES_MAX + 1)))
-        .thenApply(why -> {
-          if (why.isPresent()) {
-            throw Problem.refused(why.get(), Optional.empty());
-          }
-          return caller;
-        });
   }
 
   private CompletionStage<Reply> decide(Caller caller, String id, String type, String evidence) {

@@ -105,9 +105,8 @@ record JobRoutes(
 
   private CompletionStage<Reply> formats(JobCall.Caller job) {
     requireValidToken(job);
-    return new SubjectAdmission(asker, setup.ring())
-        .areTaken()
-        .thenApply(taken -> RecordRoutes.formats(Map.of(), Map.of(), taken));
+    return CompletableFuture.completedFuture(
+        RecordRoutes.formats(Map.of(), Map.of(), /* subjects= */ true));
   }
 
   /** Lists the run's recent requests for a document of one size, so that a re-run finds its own. */

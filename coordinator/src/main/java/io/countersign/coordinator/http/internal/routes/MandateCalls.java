@@ -11,17 +11,14 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Use;
-import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.request.MandateEnd;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /** The calls below {@code /v1/requests} that concern batches and grants. */
 final class MandateCalls {
@@ -41,10 +38,10 @@ final class MandateCalls {
     this.asker = asker;
   }
 
-  /** Submits a batch or grant. The reply is {@code NotTaken} while a node cannot read it. */
+  /** Submits a batch or grant. */
   CompletionStage<CoordinatorCommand.Reply> submit(
       SignedRequest signed, SubmitBody body, List<SignedApproval> approvals) {
-    return ifReadable(replyTo ->
+    return asker.ask((ActorRef<CoordinatorCommand.Reply> replyTo) ->
         new CoordinatorCommand.Submit(signed, body.content().orElse(null), approvals, replyTo));
   }
 
@@ -57,42 +54,13 @@ final class MandateCalls {
         .thenCompose(known ->
             known instanceof CoordinatorCommand.Found
                 ? CompletableFuture.completedFuture(known)
-                : ifReadable(replyTo ->
+                : asker.ask((ActorRef<CoordinatorCommand.Reply> replyTo) ->
                     new CoordinatorCommand.SubmitUse(
                         signed,
                         body.content().orElse(null),
                         body.mandate().orElseThrow(),
                         body.slot(),
                         replyTo)));
-  }
-
-  private CompletionStage<CoordinatorCommand.Reply> ifReadable(
-      Function<ActorRef<CoordinatorCommand.Reply>, CoordinatorCommand> command) {
-    return asker
-        .ask(CoordinatorCommand.GetFormatVersions::new)
-        .thenCompose(versions ->
-            unreadable(versions, ring)
-                .<CompletionStage<CoordinatorCommand.Reply>>map(
-                    why -> CompletableFuture.completedFuture(new CoordinatorCommand.NotTaken(why)))
-                .orElseGet(() -> asker.ask(command)));
-  }
-
-  /** Returns the refusal if a node has announced a build that knows no batches and grants. */
-  static Optional<EvidenceException> unreadable(Map<String, Integer> versions, Ring ring) {
-    List<String> old =
-        versions.entrySet().stream()
-            .filter(node -> !Feature.MANDATES.in(node.getValue()) && !ring.revokes(node.getKey()))
-            .map(Map.Entry::getKey)
-            .sorted()
-            .toList();
-    return old.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new EvidenceException(
-                "mandate:nodes",
-                "batches and grants need a newer Countersign on "
-                    + String.join(", ", old)
-                    + ": upgrade these nodes, or sign each file by itself"));
   }
 
   /** Ends the batch or grant that was found for its requester. */

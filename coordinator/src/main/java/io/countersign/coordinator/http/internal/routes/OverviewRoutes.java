@@ -75,7 +75,6 @@ record OverviewRoutes(
         .thenCombine(
             asker.ask(CoordinatorCommand.GetTally::new),
             (found, counts) -> Overview.of(found, counts.nodes()))
-        .thenCombine(new SubjectAdmission(asker, setup.ring()).areTaken(), Overview::withSubjects)
         .thenApply(Routes::ok);
   }
 

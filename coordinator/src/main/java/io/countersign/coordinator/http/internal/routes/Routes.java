@@ -352,9 +352,7 @@ final class Routes {
         .ask(CoordinatorCommand.GetFormatVersions::new)
         .thenCombine(
             asker.ask(CoordinatorCommand.GetBuilds::new),
-            (nodes, builds) ->
-                RecordRoutes.formats(
-                    nodes, builds, new SubjectAdmission(asker, ring).areTakenBy(nodes)));
+            (nodes, builds) -> RecordRoutes.formats(nodes, builds, /* subjects= */ true));
   }
 
   private CompletionStage<Reply> custody() {

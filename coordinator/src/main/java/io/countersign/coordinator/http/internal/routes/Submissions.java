@@ -6,6 +6,8 @@ import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.http.HttpSetup;
 import io.countersign.coordinator.http.internal.Reply;
+import io.countersign.coordinator.internal.ca.CaService;
+import io.countersign.coordinator.internal.ca.SigningInput;
 import io.countersign.coordinator.internal.pause.PauseBoard;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SignedApproval;
@@ -124,18 +126,22 @@ final class Submissions {
     if (pause.isPresent()) {
       return knownOrRefused(signed, new EvidenceException(Pause.CHECK, pause.get().refusal()));
     }
-    return new ContentAdmission(asker, setup.ring())
-        .refusal(signed, body.content())
-        .thenCombine(
-            new RemarkAdmission(asker, setup.ring()).refusal(signed, body.approvals()),
-            (content, remark) -> content.or(() -> remark))
-        .thenCombine(
-            new SubjectAdmission(asker, setup.ring()).refusal(signed, body.content()),
-            (earlier, subject) -> earlier.or(() -> subject))
+    return refusalByCa(signed, body)
         .thenCompose(why ->
             why.isPresent()
                 ? knownOrRefused(signed, why.get())
                 : preconditions.ifGrants(signed, body, () -> submit(signed, body, waitFor)));
+  }
+
+  /** Returns why the CA database refuses a verified request. */
+  private CompletionStage<Optional<EvidenceException>> refusalByCa(
+      SignedRequest signed, SubmitBody body) {
+    return setup
+        .ring()
+        .key(signed.request().key())
+        .flatMap(key -> SigningInput.of(key, signed, body.content()))
+        .map(input -> CaService.get(asker.system()).refusal(input))
+        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
   }
 
   /**

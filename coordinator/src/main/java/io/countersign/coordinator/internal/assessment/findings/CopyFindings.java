@@ -100,15 +100,6 @@ final class CopyFindings {
                             "enter each again from its file, or revoke it with 'ca revoke --serial SERIAL --allow-unknown'"),
                         Step.byHand(
                             "to give up the rest, empty the directory ca-copies of that device while the coordinator runs"))),
-            joined(copies(authority).earlier())
-                .map(devices ->
-                    Finding.of(
-                        FindingCause.CA_COPIES_UNSUPPORTED,
-                        subject,
-                        State.ADVICE,
-                        "devices of an earlier release keep no copies of its certificates, so a restored coordinator may lack some unnoticed",
-                        Step.byHand("upgrade " + devices),
-                        listMissing(authority).onlyIf(RESTORED))),
             joined(copies(authority).failing())
                 .map(devices ->
                     Finding.of(

@@ -28,9 +28,7 @@ public record StandbyFindings(Ring ring, CopyReceipts receipts, Instant now) {
       if (state.state().equals(CopyState.STALE)) {
         found.add(finding(copy, State.NEEDS_STEP, state.reason()));
       } else if (state.current() && receipts.lastRenewed(copy).isEmpty()) {
-        found.add(
-            finding(
-                copy, State.ADVICE, "has never confirmed its copy; releases before 0.6.0 do not"));
+        found.add(finding(copy, State.ADVICE, "has never confirmed its copy"));
       }
     }
     return found;

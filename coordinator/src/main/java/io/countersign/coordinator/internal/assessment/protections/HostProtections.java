@@ -77,15 +77,13 @@ final class HostProtections {
     return Kind.APPEND_ONLY_STORES.of(
         lacking,
         unknown,
-        unknown.isEmpty()
-            ? ""
-            : "a host reports the kind of its store once it reaches it, from release 0.7.0",
+        unknown.isEmpty() ? "" : "a host reports the kind of its store once it reaches it",
         steps);
   }
 
   /**
-   * Returns true if a node's host has reached its store, and reports its kind. Release 0.6.0
-   * reports only the stored file, and so never a plain store.
+   * Returns true if a node's host has reached its store, and reports its kind. A receipt that
+   * release 0.6.0 stored names only the file, and so never a plain store.
    */
   private boolean hasSeenItsStore(String node) {
     RenewalReport report = receipts.report(ring, node);

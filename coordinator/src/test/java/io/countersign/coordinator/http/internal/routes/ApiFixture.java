@@ -176,17 +176,6 @@ final class ApiFixture {
     return signed;
   }
 
-  /** Has the routes see these versions of the nodes. */
-  void announce(Map<String, Integer> versions) {
-    intercept(command -> {
-      if (command instanceof CoordinatorCommand.GetFormatVersions asked) {
-        asked.replyTo().tell(versions);
-        return true;
-      }
-      return false;
-    });
-  }
-
   /** Starts new routes, whose commands reach the coordinator unless they are answered here. */
   void intercept(Predicate<CoordinatorCommand> answered) {
     ActorRef<CoordinatorCommand> front =

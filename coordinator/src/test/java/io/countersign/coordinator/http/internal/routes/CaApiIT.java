@@ -301,11 +301,4 @@ class CaApiIT {
     assertThat(post(request("x509", large), large).statusCode()).isEqualTo(413);
     assertThat(post(request("crl", large), large).body()).contains("must be a TBSCertList");
   }
-
-  @Test
-  void aLargeCrlNeedsEveryNodeUpgraded() {
-    assertThat(ContentAdmission.tooOld(Map.of("amber", 3, "beryl", 3))).isEmpty();
-    assertThat(ContentAdmission.tooOld(Map.of("amber", 3, "beryl", 1)).orElseThrow())
-        .hasMessageContaining("newer release on beryl:");
-  }
 }

@@ -222,13 +222,4 @@ class MandateApiIT {
     people.take(made.ring(), RingChange.of(made.ring()).policy(policy -> policy.with(limited)));
     assertThat(OversightViews.of(views, made.ring(), TestRing.VISITOR).grants()).isEmpty();
   }
-
-  @Test
-  void aNodeOfAnEarlierReleaseIsNamed() {
-    assertThat(MandateCalls.unreadable(Map.of("device-1", 3), RING.ring())).isEmpty();
-    assertThat(
-            MandateCalls.unreadable(Map.of("device-1", 3, "device-2", 2), RING.ring())
-                .orElseThrow())
-        .hasMessageContaining("newer Countersign on device-2:");
-  }
 }

@@ -76,7 +76,7 @@ class PeopleApiIT {
   }
 
   @Test
-  void notesAndCommentsWaitUntilEveryNodeReadsThem() throws Exception {
+  void aNoteAndACommentAreTaken() throws Exception {
     SignedRequest plain = api.submit();
     String noted =
         api.body(
@@ -96,13 +96,6 @@ class PeopleApiIT {
             .jws()
             .text();
 
-    api.announce(Map.of("device-1", 4, "device-2", 3));
-    assertThat(api.send("/v1/requests", noted, "").body())
-        .contains("remark:nodes: a note needs a newer Countersign on device-2:");
-    assertThat(call("ada", path, commented).body())
-        .contains("remark:nodes: a comment needs a newer Countersign on device-2:");
-
-    api.announce(Map.of("device-1", 4, "device-2", 4));
     assertThat(api.send("/v1/requests", noted, "").statusCode()).isEqualTo(202);
     assertThat(ApiFixture.json(call("ada", path, commented)).at("/chains/device-1/0").asText())
         .isEqualTo(commented);

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.coordinator.MandateSamples;
 import io.countersign.coordinator.internal.history.UsedFormats;
-import io.countersign.coordinator.internal.request.SubjectMark;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Json;
@@ -19,7 +18,6 @@ import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -38,13 +36,10 @@ class SubjectApiIT {
 
   private final TestMandates samples = new TestMandates(RING, Instant.now());
   private ApiFixture api;
-  private Path mark;
 
   @BeforeEach
   void start(@TempDir Path folder) throws Exception {
     api = new ApiFixture(RING, new byte[1], folder);
-    api.announce(Map.of("device-1", 5));
-    mark = Files.createFile(SubjectMark.in(folder));
   }
 
   @AfterEach
@@ -75,21 +70,9 @@ class SubjectApiIT {
     return json(api.send("/v1/requests/history?text=" + word, "", "")).get("requests");
   }
 
-  private boolean announced() throws Exception {
-    return json(api.send("/v1/formats", "", "")).get("subjects").asBoolean();
-  }
-
   @Test
-  void anOlderRingTakesSubjectsOnlyWithItsMarkAndWithoutOlderNodes() throws Exception {
-    assertThat(announced()).isTrue();
-    api.announce(Map.of("device-1", 4));
-    assertThat(announced()).isFalse();
-    assertThat(sign("a", FILE).body()).contains("may not read a subject");
-
-    api.announce(Map.of("device-1", 5));
-    Files.delete(mark);
-    assertThat(announced()).isFalse();
-    assertThat(batch().body()).contains("may not read a subject");
+  void aRingOfAnyRecordVersionAnnouncesThatItTakesSubjects() throws Exception {
+    assertThat(json(api.send("/v1/formats", "", "")).get("subjects").asBoolean()).isTrue();
   }
 
   @Test

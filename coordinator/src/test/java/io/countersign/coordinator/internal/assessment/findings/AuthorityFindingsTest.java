@@ -177,20 +177,17 @@ class AuthorityFindingsTest {
   void copiesThatAreNotReadOrNotKeptAreReported() {
     List<String> none = List.of();
     List<String> some = List.of("amber", "basalt");
-    root.copies = new CopyStanding(some, some, none, none, none, none, none, false);
+    root.copies = new CopyStanding(some, some, none, none, none, none, false);
     only("ca-database-rebuilding, authority root, unknown", root);
-    root.copies = new CopyStanding(none, some, none, none, none, none, none, false);
+    root.copies = new CopyStanding(none, some, none, none, none, none, false);
     only("ca-copies-unread, authority root, unknown", root);
-    root.copies = new CopyStanding(none, none, some, none, none, none, none, false);
-    only("ca-copies-unsupported, authority root, advice", root);
-    root.copies = new CopyStanding(none, none, none, some, none, none, none, false);
+    root.copies = new CopyStanding(none, none, some, none, none, none, false);
     only("ca-copies-failing, authority root, advice", root);
-    root.copies = new CopyStanding(none, none, none, none, none, none, none, true);
+    root.copies = new CopyStanding(none, none, none, none, none, none, true);
     only("ca-inventory-partial, authority root, advice", root);
-    root.copies =
-        new CopyStanding(none, none, none, none, none, some, List.of("x509 7 at amber"), false);
+    root.copies = new CopyStanding(none, none, none, none, some, List.of("x509 7 at amber"), false);
     only("ca-certificates-missing, authority root, advice", root);
-    root.copies = new CopyStanding(none, none, none, none, some, none, none, false);
+    root.copies = new CopyStanding(none, none, none, some, none, none, false);
     root.chain = Optional.empty();
     assertThat(only("ca-database-lost, authority root, needs-step", root))
         .containsExactly("ca import CHAIN --key root");

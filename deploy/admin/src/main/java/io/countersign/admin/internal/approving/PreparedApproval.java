@@ -111,21 +111,6 @@ public final class PreparedApproval {
   public Decision submit(Duration validFor, String comment, Listener listener)
       throws InterruptedException {
     requireShown();
-    try {
-      return signAndSend(validFor, comment, listener);
-    } catch (RuntimeException e) {
-      // A coordinator, a delegation service and a held card each report it in their own type.
-      if (comment.isEmpty() || !Remarks.isUnread(e)) {
-        throw e;
-      }
-      throw new AdminException(
-          Reason.REFUSED,
-          String.valueOf(Remarks.unreadableBy("the ring's nodes", "comment").getMessage()));
-    }
-  }
-
-  private Decision signAndSend(Duration validFor, String comment, Listener listener)
-      throws InterruptedException {
     Sheet sheet = confirmed;
     String id = sheet.summary().id();
     for (int tries = 1; ; tries++) {

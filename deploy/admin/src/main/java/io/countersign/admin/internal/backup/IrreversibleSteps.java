@@ -117,7 +117,7 @@ public record IrreversibleSteps(Ring ring, CopyReceipts receipts, List<DeviceTok
 
   /**
    * Returns true if a device's automatically renewed backup is damaged or does not reach its store.
-   * A host of release 0.6.0 reports no failure, which then shows only as a missing receipt.
+   * A host that reports nothing shows only as a missing receipt.
    */
   private boolean renewalFails(String device) {
     RenewalReport report = receipts.report(ring, device);

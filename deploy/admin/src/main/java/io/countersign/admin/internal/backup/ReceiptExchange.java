@@ -230,7 +230,7 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
       byte[] answer = api.connections().get(PATH, Duration.ZERO);
       return Optional.of(
           Json.readIgnoringUnknown("api", answer, CopyReceipts.Listing.class).receipts());
-    } catch (ClientException unreachableOrEarlierRelease) {
+    } catch (ClientException unreachable) {
       return Optional.empty();
     }
   }

@@ -5,7 +5,6 @@ import io.countersign.admin.internal.session.RequestOutcomes;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.ClientException;
 import io.countersign.client.Outcome;
-import io.countersign.client.internal.CheckCodes;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Reply;
 import io.countersign.coordinator.RequestView;
@@ -82,22 +81,12 @@ public final class Signatures {
     this.clock = clock;
   }
 
-  /**
-   * Has the requests of the current change say that these keys may be lost, as far as the ring's
-   * nodes can read that.
-   */
-  void losing(List<String> keys) throws InterruptedException {
+  /** Has the requests of the current change say that these keys may be lost. */
+  void losing(List<String> keys) {
     boolean signed = Feature.SURVIVAL_PROOFS.in(session.ring().formatVersion());
     loseKeys = signed ? String.join(",", keys) : "";
     signedNote = note;
     if (signed || keys.isEmpty()) {
-      return;
-    }
-    if (!nodesReadNotes()) {
-      session
-          .listener()
-          .progress(
-              "some nodes are too old to show --lose-key to the approvers: tell them yourself");
       return;
     }
     try {
@@ -106,14 +95,6 @@ public final class Signatures {
       throw new AdminException(
           AdminException.Reason.LOCAL, "with the keys that may be lost, " + tooLong.getMessage());
     }
-  }
-
-  private boolean nodesReadNotes() throws InterruptedException {
-    Map<String, Integer> versions = session.api().formatVersions();
-    return !versions.isEmpty()
-        && versions.entrySet().stream()
-            .allMatch(node ->
-                node.getValue() >= Remarks.READERS || session.ring().revokes(node.getKey()));
   }
 
   LaterSteps laterSteps() {
@@ -236,17 +217,8 @@ public final class Signatures {
   }
 
   private void submit(PendingRequests.Spec spec) throws IOException, InterruptedException {
-    try {
-      var _ =
-          session
-              .api()
-              .submit(session.requests().of(spec).jws().text(), spec.content().orElse(null));
-    } catch (ApiException e) {
-      if (CheckCodes.ofRefusal(String.valueOf(e.getMessage())).equals(Remarks.OLDER_NODES)) {
-        session.requests().forget(spec); // Or a run without the note would send it again.
-      }
-      throw e;
-    }
+    var _ =
+        session.api().submit(session.requests().of(spec).jws().text(), spec.content().orElse(null));
   }
 
   /** Like {@link #obtain(List)}, for one request. */

@@ -1,7 +1,6 @@
 package io.countersign.admin.internal.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.client.internal.http.Proxies;
@@ -100,7 +99,7 @@ public final class OperatorClient {
           String detail = Json.readIgnoringUnknown("answer", body, Problem.class).detail();
           throw new AdminException(reason(response.statusCode()), detail);
         }
-        return Json.readIgnoringUnknown("answer", withStatusCode(body, type), type);
+        return Json.readIgnoringUnknown("answer", body, type);
       }
     } catch (SSLException e) {
       throw new AdminException(
@@ -118,19 +117,6 @@ public final class OperatorClient {
     }
   }
 
-  /** Adds an empty code to the status of a 0.2.0 service, as the parser requires every field. */
-  private static byte[] withStatusCode(byte[] body, Class<?> type) {
-    if (type != Status.class && type != Calls.State.class) {
-      return body;
-    }
-    JsonNode answer = Json.read("answer", body, JsonNode.class);
-    JsonNode status = type == Status.class ? answer : answer.path("service");
-    if (status instanceof ObjectNode fields && !fields.has("code")) {
-      fields.put("code", "");
-    }
-    return Json.write(answer);
-  }
-
   private static Reason reason(int status) {
     return switch (status) {
       case 400, 404, 413 -> Reason.LOCAL;
@@ -140,7 +126,7 @@ public final class OperatorClient {
     };
   }
 
-  /** Lists the keys with these attributes. A service of release 0.2.0 can only list all. */
+  /** Lists the keys with these attributes. */
   public Calls.Keys keys(Map<String, String> attributes) throws InterruptedException {
     StringJoiner query = new StringJoiner("&", "find-keys?", "").setEmptyValue("keys");
     attributes.forEach((name, value) ->

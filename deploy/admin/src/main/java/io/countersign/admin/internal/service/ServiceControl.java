@@ -49,18 +49,16 @@ public final class ServiceControl {
         state.audit(),
         engines,
         dualControl(service, state),
-        ServiceHealth.findings(service, state));
+        ServiceHealth.findings(service));
   }
 
   private static CriticalSettings.Report dualControl(OperatorClient service, Calls.State state)
       throws InterruptedException {
-    if (state.service().policy() != 0 && state.may().contains("dual-control")) {
+    if (state.service().policy() != 0) {
       return service.get("dual-control", CriticalSettings.Report.class);
     }
-    String first =
-        state.service().policy() == 0 ? "give the service a policy" : "update the service";
     return new CriticalSettings.Report(
-        List.of("everything (first " + first + ")"), List.of(), List.of());
+        List.of("everything (first give the service a policy)"), List.of(), List.of());
   }
 
   public static Status seal(OperatorClient service) throws InterruptedException {
@@ -129,17 +127,10 @@ public final class ServiceControl {
     }
     if (is(status, State.SEALED)) {
       throw new AdminException(
-          isRefused(status) ? Reason.REFUSED : Reason.CANNOT_SUCCEED,
+          status.code().equals(Status.UNSEAL_REFUSED) ? Reason.REFUSED : Reason.CANNOT_SUCCEED,
           status.node() + " is " + status.reason());
     }
     return new Result(Outcome.DONE, status);
-  }
-
-  private static boolean isRefused(Status status) {
-    // A 0.2.0 service sends no code.
-    return status.code().isEmpty()
-        ? status.reason().contains(" is refused")
-        : status.code().equals(Status.UNSEAL_REFUSED);
   }
 
   private static Status act(OperatorClient service, String act) throws InterruptedException {

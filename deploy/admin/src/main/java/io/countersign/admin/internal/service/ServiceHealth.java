@@ -5,7 +5,6 @@ import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Deadline;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.FindingCause;
-import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.coordinator.internal.assessment.findings.PartyFindings;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.local.RingFolder;
@@ -35,7 +34,7 @@ public final class ServiceHealth {
     for (String node : services(ring)) {
       try {
         OperatorClient service = ServiceLocator.named(node).connect(ring);
-        found.addAll(findings(service, service.get("state", Calls.State.class)));
+        found.addAll(findings(service));
       } catch (AdminException | ConfigException | IOException e) {
         found.add(unanswered(ring, node, e));
       }
@@ -43,24 +42,8 @@ public final class ServiceHealth {
     return found;
   }
 
-  /** An earlier release only has a reason. */
-  static List<Finding> findings(OperatorClient service, Calls.State state)
-      throws InterruptedException {
-    if (state.may().contains("findings")) {
-      return service.get("findings", Calls.Findings.class).findings();
-    }
-    return ofReason(state.service());
-  }
-
-  private static List<Finding> ofReason(Status status) {
-    return status.reason().isEmpty()
-        ? List.of()
-        : List.of(
-            Finding.of(
-                status.ready() ? FindingCause.SERVICE_WARNING : FindingCause.SERVICE_NOT_READY,
-                ServiceAssessment.subject(status.node()),
-                status.ready() ? Finding.State.ADVICE : Finding.State.NEEDS_STEP,
-                status.reason()));
+  static List<Finding> findings(OperatorClient service) throws InterruptedException {
+    return service.get("findings", Calls.Findings.class).findings();
   }
 
   /**
@@ -77,15 +60,6 @@ public final class ServiceHealth {
       OperatorClient service =
           new ServiceLocator(node, null, ring.nodeNames().contains(node) ? null : trust)
               .connect(ring);
-      if (!service.get("state", Calls.State.class).may().contains("findings")) {
-        return List.of(
-            Finding.of(
-                FindingCause.SERVICE_UNKNOWN,
-                subject,
-                Finding.State.UNKNOWN,
-                "runs an earlier release, which cannot tell",
-                Step.byHand("update it")));
-      }
       answer = service.get("findings", Calls.Findings.class);
     } catch (AdminException | ConfigException | IOException e) {
       return List.of(unanswered(ring, node, e));
@@ -129,7 +103,9 @@ public final class ServiceHealth {
     // Without its audit log, a service answers nothing but its health.
     return health(ring, node)
         .filter(status -> !status.ready())
-        .map(status -> ofReason(status).get(0))
+        .map(status ->
+            Finding.of(
+                FindingCause.SERVICE_NOT_READY, subject, Finding.State.NEEDS_STEP, status.reason()))
         .orElse(
             Finding.of(
                 FindingCause.SERVICE_UNKNOWN,

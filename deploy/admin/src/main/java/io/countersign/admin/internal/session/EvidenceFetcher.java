@@ -20,7 +20,7 @@ public final class EvidenceFetcher {
   /** The last complete evidence of a signature under a batch or grant. */
   private volatile @Nullable SplitEvidence lastComplete;
 
-  /** True while the coordinator leaves out the shared parts. Releases up to 0.6.0 never do. */
+  /** True while the coordinator leaves out the shared parts. */
   private volatile boolean omitsSharedParts;
 
   /** Returns the evidence of a signed request, unverified. */

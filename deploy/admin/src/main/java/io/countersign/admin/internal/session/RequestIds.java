@@ -2,7 +2,6 @@ package io.countersign.admin.internal.session;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
-import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Inbox;
@@ -48,24 +47,21 @@ public final class RequestIds {
   /** Returns the full id of one of the requester's requests. */
   public static String resolve(String typed, ApiClient api) throws InterruptedException {
     String prefix = digits(typed);
-    return resolve(prefix, () -> api.show(prefix, Duration.ZERO).id(), () -> ids(api.requests()));
+    return resolve(prefix, () -> api.show(prefix, Duration.ZERO).id());
   }
 
   /** Returns the full id of a request in an approver's inbox. */
   public static String resolve(String typed, Inbox inbox) throws InterruptedException {
     String prefix = digits(typed);
-    return resolve(
-        prefix, () -> inbox.show(prefix, Duration.ZERO).view().id(), () -> ids(inbox.list()));
+    return resolve(prefix, () -> inbox.show(prefix, Duration.ZERO).view().id());
   }
 
   /**
    * Completes a prefix.
    *
    * @param lookup asks the coordinator for the prefix
-   * @param list the ids that it lists, for an older coordinator that knows only whole ids
    */
-  public static String resolve(String prefix, Call<String> lookup, Call<List<String>> list)
-      throws InterruptedException {
+  public static String resolve(String prefix, Call<String> lookup) throws InterruptedException {
     if (prefix.length() == DIGITS) {
       return prefix;
     }
@@ -79,14 +75,11 @@ public final class RequestIds {
       if (e.status() != NOT_FOUND) {
         throw e;
       }
-      id =
-          unique(prefix, list.get())
-              .orElseThrow(() ->
-                  new AdminException(
-                      Reason.REMOTE,
-                      "no request of yours has an id that starts with "
-                          + prefix
-                          + ": see countersign status or inbox, or give the whole id"));
+      throw new AdminException(
+          Reason.REMOTE,
+          "no request of yours has an id that starts with "
+              + prefix
+              + ": see countersign status or inbox, or give the whole id");
     }
     if (id.length() != DIGITS || !id.startsWith(prefix) || !id.matches("[0-9a-f]+")) {
       throw new AdminException(
@@ -115,9 +108,5 @@ public final class RequestIds {
                       .collect(Collectors.joining())));
     }
     return matches.stream().findFirst();
-  }
-
-  private static List<String> ids(List<RequestView> views) {
-    return views.stream().map(RequestView::id).toList();
   }
 }

@@ -1,11 +1,7 @@
 package io.countersign.admin.internal.signing;
 
-import io.countersign.admin.AdminException;
-import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.Session;
-import io.countersign.client.ClientException;
-import io.countersign.client.internal.CheckCodes;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Reply;
 import io.countersign.protocol.offline.Subject;
@@ -24,8 +20,6 @@ import java.time.Duration;
  */
 public record RawSigning(
     Session session, PendingRequests.Spec spec, SignatureOutput target, boolean bundle) {
-  /** The code for a malformed request. To the first release, a size below 1 makes it one. */
-  private static final String MALFORMED = "request";
 
   /** Submits or resumes the request, waits, and writes the result. */
   public Reply run(Duration wait) throws IOException, InterruptedException {
@@ -33,17 +27,7 @@ public record RawSigning(
       VerifiedEvidence.requireAvailable(session);
     }
     target.requireReplaceable(content -> !bundle && spec.isSignedBy(content));
-    try {
-      return session.operation(spec).run(wait, session.requestProgress(), this::deliver);
-    } catch (ClientException e) {
-      if (spec.size() < 1 && CheckCodes.of(e).equals(MALFORMED)) {
-        throw new AdminException(
-            Reason.REFUSED,
-            "this ring's coordinator is too old to sign a digest or an empty file: upgrade the"
-                + " ring's nodes");
-      }
-      throw e;
-    }
+    return session.operation(spec).run(wait, session.requestProgress(), this::deliver);
   }
 
   private void deliver(Reply signed) throws InterruptedException {

@@ -272,7 +272,7 @@ final class HostedNode {
                 FindingCause.NODE_CLUSTER_UNKNOWN,
                 findings.subject(),
                 State.UNKNOWN,
-                "runs and listens, but has not said whether it is in the cluster; releases before 0.5.0 never do",
+                "runs and listens, but has not said whether it is in the cluster",
                 Step.run("status").at("administrator")))
         : Optional.empty();
   }

@@ -73,8 +73,7 @@ record Separation(RingFolder folder, Host host) {
               unit,
               "can read the secrets of this host's other units",
               restart,
-              Step.byHand(
-                      "give it the package and a build of 0.5.0 or later, $COUNTERSIGN_KEEP_APART, and Linux 5.19 or later with Landlock")
+              Step.byHand("give it $COUNTERSIGN_KEEP_APART, and Linux 5.19 or later with Landlock")
                   .onlyIf("it persists")));
     }
     return unit.get("PrivateTmp").equals("no")

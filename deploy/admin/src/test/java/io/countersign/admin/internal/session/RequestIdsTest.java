@@ -14,13 +14,13 @@ class RequestIdsTest {
 
   @Test
   void aWholeIdIsNotLookedUp() throws InterruptedException {
-    assertThat(RequestIds.resolve(ONE, () -> OTHER, List::of)).isEqualTo(ONE);
+    assertThat(RequestIds.resolve(ONE, () -> OTHER)).isEqualTo(ONE);
   }
 
   @Test
   void theCoordinatorCannotSubstituteAnotherRequest() {
     for (String answer : List.of(OTHER, "9c41e0b21", "9c41e0b21" + "/".repeat(55))) {
-      assertThatThrownBy(() -> RequestIds.resolve("9c41e0b21", () -> answer, List::of))
+      assertThatThrownBy(() -> RequestIds.resolve("9c41e0b21", () -> answer))
           .isInstanceOfSatisfying(
               AdminException.class, e -> assertThat(e.reason()).isEqualTo(Reason.INTEGRITY));
     }

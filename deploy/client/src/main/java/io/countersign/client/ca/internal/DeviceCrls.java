@@ -72,7 +72,6 @@ public record DeviceCrls(
         new CopyStanding(
             names(copies, "rebuilding"),
             names(copies, "unread"),
-            names(copies, "earlier"),
             names(copies, "failing"),
             names(copies, "chainAt"),
             names(copies, "uncompared"),

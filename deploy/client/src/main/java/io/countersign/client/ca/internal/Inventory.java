@@ -30,18 +30,13 @@ import java.util.stream.Stream;
 
 /**
  * Searches the certificates that the coordinator keeps for one key. Each is verified with the key
- * and tested against the search, so a coordinator can withhold one but not add one. A coordinator
- * of release 0.3.0 cannot search, and sends all X.509 certificates instead.
+ * and tested against the search, so a coordinator can withhold one but not add one.
  */
 public final class Inventory {
-  private static final int NOT_FOUND = 404;
   private static final int PAGE = 500;
 
   /** Keeps a URL below 2 KiB. */
   private static final int SERIAL_CHARACTERS = 1500;
-
-  /** Above this many numbers, the whole list is faster than a call for each. */
-  private static final int FEW = 50;
 
   /** The coordinator holds each call for some seconds while it builds its index. */
   private static final int ATTEMPTS = 15;
@@ -90,11 +85,7 @@ public final class Inventory {
     }
   }
 
-  /**
-   * Passes each match to the action, once.
-   *
-   * @throws ClientException with the status 404 if the coordinator keeps no SSH certificates
-   */
+  /** Passes each match to the action, once. */
   public void forEach(CertificateQuery query, Consumer<Found> action) throws InterruptedException {
     Set<Octets> passed = new HashSet<>();
     Consumer<Found> matching =
@@ -104,10 +95,7 @@ public final class Inventory {
           }
         };
     for (String condition : conditions(query)) {
-      if (!readPages(search(query, condition), query.type(), matching)) {
-        withoutIndex(query, matching);
-        return;
-      }
+      readPages(search(query, condition), query.type(), matching);
     }
   }
 
@@ -117,11 +105,7 @@ public final class Inventory {
    * @param query with a few serial numbers, and at most one value of each other kind
    */
   public Page page(CertificateQuery query, String after, int limit) throws InterruptedException {
-    Page page =
-        readPage(search(query, conditions(query).get(0)), query.type(), after, limit)
-            .orElseThrow(() ->
-                new ClientException(
-                    "not-found", NOT_FOUND, "the coordinator cannot search: upgrade it"));
+    Page page = readPage(search(query, conditions(query).get(0)), query.type(), after, limit);
     return new Page(
         page.certificates().stream().filter(one -> query.matches(one.facts())).toList(),
         page.next());
@@ -210,48 +194,30 @@ public final class Inventory {
     return URLEncoder.encode(value, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
-  private void withoutIndex(CertificateQuery query, Consumer<Found> action)
-      throws InterruptedException {
-    if (query.type() == CertificateType.SSH) {
-      throw new ClientException(
-          "not-found", NOT_FOUND, "the coordinator keeps no OpenSSH certificates: upgrade it");
-    }
-    if (query.serials().isEmpty() || query.serials().size() > FEW) {
-      var _ = readPages("certificates?", CertificateType.X509, action);
-      return;
-    }
-    for (BigInteger serial : query.serials()) {
-      certificate(serial).ifPresent(action);
-    }
-  }
-
-  /** Returns false if the coordinator has no such list. */
-  private boolean readPages(String list, CertificateType type, Consumer<Found> action)
+  private void readPages(String list, CertificateType type, Consumer<Found> action)
       throws InterruptedException {
     Set<Octets> seen = new HashSet<>();
     String after = "";
     while (true) {
-      Optional<Page> page = readPage(list, type, after, PAGE);
-      if (page.isEmpty()) {
-        return false;
-      }
-      for (Found found : page.get().certificates()) {
+      Page page = readPage(list, type, after, PAGE);
+      for (Found found : page.certificates()) {
         if (!seen.add(found.encoded().sha256())) {
           throw invalid(key, "a list that repeats a certificate");
         }
         action.accept(found);
       }
-      after = page.get().next();
+      after = page.next();
       if (after.isEmpty()) {
-        return true;
+        return;
       }
     }
   }
 
-  private Optional<Page> readPage(String list, CertificateType type, String after, int limit)
+  private Page readPage(String list, CertificateType type, String after, int limit)
       throws InterruptedException {
     return get(list + "limit=" + limit + (after.isEmpty() ? "" : "&after=" + after))
-        .map(page -> verifiedPage(page, type));
+        .map(page -> verifiedPage(page, type))
+        .orElseThrow(() -> invalid(key, "an answer"));
   }
 
   private Page verifiedPage(JsonNode page, CertificateType type) {

@@ -248,21 +248,10 @@ public record KeyCertificates(RingAccess access) {
     OpenPgpCertificate given = holding(key, file);
     Octets sent = Octets.of((replace ? given : withKept(key, given)).encoded());
     Map<String, Object> body = Map.of("certificate", sent, "replace", replace);
-    try {
-      Octets answer = read(access.coordinators().post(path(name), Duration.ZERO, body));
-      // The answer becomes the kept copy, so it may only add to what was sent.
-      Octets both = Octets.of(holding(key, answer).merge(holding(key, sent)).encoded());
-      return checked(key, proves(key, sent) ? reconciled(key, sent, both) : both);
-    } catch (ClientException e) {
-      throw e.status() == NOT_FOUND
-          ? new ClientException(
-              e.code(),
-              e.status(),
-              "the coordinator keeps no OpenPGP certificates: upgrade it, and run 'countersign key openpgp set "
-                  + name
-                  + " CERT'")
-          : e;
-    }
+    Octets answer = read(access.coordinators().post(path(name), Duration.ZERO, body));
+    // The answer becomes the kept copy, so it may only add to what was sent.
+    Octets both = Octets.of(holding(key, answer).merge(holding(key, sent)).encoded());
+    return checked(key, proves(key, sent) ? reconciled(key, sent, both) : both);
   }
 
   /** Keeps a certificate for a key that is not in the ring yet. {@link #get} sends it later. */

@@ -233,12 +233,10 @@ class KeyCertificatesIT {
   }
 
   @Test
-  void besideAnOlderCoordinatorTheKeptCopyDatesTheKey() throws Exception {
+  void ifTheCoordinatorHasNoneTheKeptCopyDatesTheKey() throws Exception {
     status = 404;
     SigningKey listed = certificates.access().key("old");
     assertThat(certificates.identity("old")).isEqualTo(listed);
-    assertThatThrownBy(() -> certificates.put("old", published, false))
-        .hasMessageContaining("upgrade it");
     KeyCertificates.keep(folder.resolve("client.conf"), listed.publicKey(), published);
     assertThat(certificates.identity("old").created()).isEqualTo(MADE);
   }

@@ -49,7 +49,7 @@ public record Endorsement(int v, Octets key, long until) {
 
   /**
    * Returns the certificate that a server shows, if this identity endorses its key. It is empty for
-   * an earlier release, a proxy with its own certificate, and a server that does not answer.
+   * a proxy with its own certificate, and for a server that does not answer.
    */
   public static Optional<X509Certificate> certificateOf(
       URI server, IdentityPublicKey identity, Clock clock) {

@@ -1,7 +1,5 @@
 package io.countersign.service.internal.audit;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.protocol.internal.io.DaemonThreads;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.log.GroupCommitter;
@@ -77,18 +75,7 @@ public final class Audit implements Closeable {
    *     nothing shows that they arrived
    */
   public record Trail(
-      long head, String collector, long forwarded, String problem, boolean acknowledged) {
-    /** A service of release 0.2.0 does not send {@code acknowledged}. */
-    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-    static Trail of(JsonNode json) {
-      return new Trail(
-          json.required("head").asLong(),
-          json.required("collector").asText(),
-          json.required("forwarded").asLong(),
-          json.required("problem").asText(),
-          json.path("acknowledged").asBoolean());
-    }
-  }
+      long head, String collector, long forwarded, String problem, boolean acknowledged) {}
 
   private Audit(NodeLog log, Segments segments, Optional<Forwarder> forwarder, Clock clock) {
     this.log = log;

@@ -1,6 +1,5 @@
 package io.countersign.service.internal.node;
 
-import io.countersign.client.ClientException;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.deploy.node.NodeExit;
 import io.countersign.deploy.node.NodeStopException;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * log has lost. Exchanges must not overlap.
  */
 final class LogWitness {
-  private static final int NOT_FOUND = 404;
 
   private final Ring.Party self;
   private final NodeLog log;
@@ -65,10 +63,6 @@ final class LogWitness {
       compared = true;
     } catch (OwnHead.RolledBack e) {
       rolledBack = e;
-    } catch (ClientException e) {
-      throw e.status() == NOT_FOUND
-          ? new IllegalStateException("the coordinator runs release 0.2.0: update it", e)
-          : e;
     }
   }
 

@@ -12,8 +12,7 @@ import io.countersign.service.internal.assessment.State;
  * @param record the number of the ring's record in force
  * @param policy the serial of the policy in force, or 0
  * @param calls the applications' calls that are running
- * @param code how the last unsealing failed, or {@link #NONE}; a client leaves it empty for a 0.2.0
- *     service, which sends no code
+ * @param code how the last unsealing failed, or {@link #NONE}
  */
 public record Status(
     String node,

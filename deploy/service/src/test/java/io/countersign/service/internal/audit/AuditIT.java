@@ -14,7 +14,6 @@ import io.countersign.deploy.web.internal.WebCertificate;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
-import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.log.FileLogStore;
 import io.countersign.protocol.log.LogEntry;
@@ -309,17 +308,6 @@ class AuditIT {
     assertThat(forwarder.trail(0).forwarded()).isEqualTo(log.head().n());
     assertThat(Files.readAllLines(stored).stream().map(line -> LogRecord.ofLine(line).n()).sorted())
         .isEqualTo(from(1));
-  }
-
-  @Test
-  void theTrailOfAnEarlierReleaseIsUnacknowledged() {
-    String earlier = "{\"head\":3,\"collector\":\"a:1\",\"forwarded\":2,\"problem\":\"\"}";
-    Audit.Trail relp = new Audit.Trail(3, "a:1", 2, "", true);
-
-    assertThat(Json.readIgnoringUnknown("answer", earlier.getBytes(UTF_8), Audit.Trail.class))
-        .isEqualTo(new Audit.Trail(3, "a:1", 2, "", false));
-    assertThat(Json.readIgnoringUnknown("answer", Json.write(relp), Audit.Trail.class))
-        .isEqualTo(relp);
   }
 
   @Test

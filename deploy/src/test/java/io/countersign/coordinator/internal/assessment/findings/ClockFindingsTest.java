@@ -7,7 +7,6 @@ import io.countersign.coordinator.internal.assessment.TestReports;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.internal.node.ClockOffset;
 import io.countersign.protocol.testing.TestRing;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -72,10 +71,8 @@ class ClockFindingsTest {
   }
 
   @Test
-  void theSignsOfThisAndEarlierReleasesAreRead() {
+  void theSignsAreReadAsWritten() {
     Signs signs = Signs.NONE.with(new ClockOffset("amber", -600));
-    byte[] earlier = "{\"signs\":[]}".getBytes(StandardCharsets.UTF_8);
     assertThat(Json.readIgnoringUnknown("api", Json.write(signs), Signs.class)).isEqualTo(signs);
-    assertThat(Json.readIgnoringUnknown("api", earlier, Signs.class)).isEqualTo(Signs.NONE);
   }
 }

@@ -10,7 +10,6 @@ import io.countersign.coordinator.internal.assessment.facts.Facts;
 import io.countersign.coordinator.internal.assessment.facts.Margin;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.testing.TestRing;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -44,12 +43,10 @@ class RequestFindingsTest {
   }
 
   @Test
-  void theAnswersOfThisAndEarlierReleasesAreRead() {
+  void theAnswerIsReadAsWritten() {
     Oversight oversight = blockedFor(5).oversight();
-    byte[] earlier = "{\"grants\":[],\"differences\":[]}".getBytes(StandardCharsets.UTF_8);
 
     assertThat(Json.readIgnoringUnknown("api", Json.write(oversight), Oversight.class))
         .isEqualTo(oversight);
-    assertThat(Json.readIgnoringUnknown("api", earlier, Oversight.class)).isEqualTo(Oversight.NONE);
   }
 }

@@ -14,9 +14,6 @@ public enum Feature {
   /** People act in another's name. */
   DELEGATION(3),
 
-  /** One approval covers a batch or a grant. */
-  MANDATES(3),
-
   /** Nodes report their build and their heartbeat sources. */
   NODE_REPORTS(3),
 

@@ -15,12 +15,6 @@ public final class Remarks {
   /** The maximum length. It keeps every signed object within its own limit. */
   public static final int MAX_CHARS = 256;
 
-  /** A node that announces this version of records also reads notes and comments. */
-  public static final int READERS = 4;
-
-  /** The code of the refusal while a node reads neither. */
-  public static final String OLDER_NODES = "remark:nodes";
-
   /** White space, and the Hangul fillers and the Braille pattern that look like it. */
   private static final Pattern BLANKS =
       Pattern.compile("[\\s\\p{Z}\\u115f\\u1160\\u3164\\uffa0\\u2800]+");
@@ -28,11 +22,6 @@ public final class Remarks {
   /** Invisible marks between two spaces, or a stack of marks that reaches into other lines. */
   private static final Pattern STRAY_MARKS =
       Pattern.compile(" [\\p{M}\\p{Cf}]++ |[\\p{M}\\p{Cf}]{9}");
-
-  /** The words with which the releases refuse a later version of a signed object. */
-  private static final Pattern UNREAD =
-      Pattern.compile(
-          "version \\d+, this (build reads up to|program knows) |Unrecognized field .note.");
 
   private Remarks() {}
 
@@ -127,18 +116,5 @@ public final class Remarks {
   /** Puts a checked text in quotation marks that it cannot close. */
   public static String quoted(String text) {
     return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
-  }
-
-  /** Returns the refusal of a note or comment that these nodes cannot read. */
-  public static EvidenceException unreadableBy(String nodes, String what) {
-    return new EvidenceException(
-        OLDER_NODES,
-        "a %s needs a newer Countersign on %s: upgrade first, or leave the %s out"
-            .formatted(what, nodes, what));
-  }
-
-  /** Tells whether a node refused a call because it does not know the version that was sent. */
-  public static boolean isUnread(RuntimeException refusal) {
-    return UNREAD.matcher(String.valueOf(refusal.getMessage())).find();
   }
 }

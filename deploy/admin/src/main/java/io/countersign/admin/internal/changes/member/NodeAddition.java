@@ -9,8 +9,6 @@ import io.countersign.admin.internal.changes.party.PartyChanges;
 import io.countersign.admin.internal.hosts.CoordinatorStore;
 import io.countersign.admin.internal.hosts.NodeSettings;
 import io.countersign.admin.internal.hosts.RingHome;
-import io.countersign.client.ClientException;
-import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.Ring;
@@ -18,7 +16,6 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Services;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +39,6 @@ public record NodeAddition(
     List<String> devices,
     boolean noGuards,
     boolean hasDatabase) {
-  private static final int NOT_FOUND = 404;
   private static final List<String> AFTER_COORDINATORS =
       List.of(
           "People and CI find the new coordinators through the connection file. Run 'countersign member connection --force', give the file to each approver, and commit it again.",
@@ -93,9 +89,6 @@ public record NodeAddition(
       List<Ring.Party> before = now.inForce(Role.COORDINATOR);
       boolean foundsGroup =
           before.size() == 1 && store != CoordinatorStore.DATABASE && !hasDatabase;
-      if (foundsGroup) {
-        requireReplication(updater, before.get(0).name());
-      }
       warnings.add(
           foundsGroup
               ? "%s serves alone until all new coordinators run, and then restarts to replicate its journal."
@@ -126,22 +119,6 @@ public record NodeAddition(
             warnings,
             "the ring has "
                 + requests.stream().map(JoinRequest::name).collect(Collectors.joining(", "))));
-  }
-
-  /** The releases that cannot replicate their journal are those without this report. */
-  private static void requireReplication(RingUpdater updater, String only)
-      throws InterruptedException {
-    try {
-      var _ = updater.session().api().connections().get(CoordinatorReport.PATH, Duration.ZERO);
-    } catch (ClientException e) {
-      if (e.status() != NOT_FOUND) {
-        throw e;
-      }
-      throw new AdminException(
-          Reason.CANNOT_SUCCEED,
-          "nothing was changed: %s runs a release that cannot replicate its journal. Upgrade it to 0.8.0 or later, restart it, and repeat this command"
-              .formatted(only));
-    }
   }
 
   private static boolean has(List<JoinRequest> requests, Role role) {

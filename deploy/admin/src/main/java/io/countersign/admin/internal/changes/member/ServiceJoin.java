@@ -1,7 +1,5 @@
 package io.countersign.admin.internal.changes.member;
 
-import io.countersign.admin.AdminException;
-import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.changes.ChangeResult;
 import io.countersign.admin.internal.changes.KeyDealing;
 import io.countersign.admin.internal.changes.RingUpdater;
@@ -13,12 +11,10 @@ import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.evidence.internal.form.Feature;
-import io.countersign.protocol.internal.unwrap.DomainRoots;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -60,32 +56,12 @@ final class ServiceJoin {
     Ring ring = updater.ring();
     String key = settings.domain(ring).unwrapKey();
     var _ = settings.keys(ring); // A wrong --key is refused before any dealing.
-    if (ring.services().domain(settings.domain(ring).name()).isEmpty()) {
-      requireUpgradedNodes();
-    }
     if (home.isPresent() && ring.key(key).isEmpty()) {
       updater.requireVersion(Feature.POLICY.version(), "it adds a crypto service");
       dealing = Optional.of(KeyDealing.ofPurpose(updater, home.get(), key, Purposes.UNWRAP));
       dealt = Optional.of(dealing.get().deal(transcript -> {}));
     } else {
       settings.requireUnwrapKey(ring);
-    }
-  }
-
-  /** Nodes of earlier releases would refuse to derive the root key of a new domain. */
-  private void requireUpgradedNodes() throws InterruptedException {
-    List<String> older =
-        updater.session().api().formatVersions().entrySet().stream()
-            .filter(node -> node.getValue() < DomainRoots.READER_VERSION)
-            .map(Map.Entry::getKey)
-            .filter(node -> !updater.ring().revokes(node))
-            .sorted()
-            .toList();
-    if (!older.isEmpty()) {
-      throw new AdminException(
-          Reason.CANNOT_SUCCEED,
-          "nothing was changed: %s cannot derive the root key of a new domain. Upgrade and restart them, then run this command again"
-              .formatted(String.join(", ", older)));
     }
   }
 

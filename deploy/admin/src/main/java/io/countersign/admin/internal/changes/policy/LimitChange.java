@@ -2,7 +2,6 @@ package io.countersign.admin.internal.changes.policy;
 
 import io.countersign.admin.internal.changes.ChangeResult;
 import io.countersign.admin.internal.changes.RingUpdater;
-import io.countersign.admin.internal.changes.software.RunningBuilds;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
@@ -73,16 +72,8 @@ public record LimitChange(
   /** Makes the change to a key of the updater's ring. */
   public ChangeResult apply(RingUpdater updater, String name)
       throws IOException, InterruptedException {
-    Ring ring = updater.ring();
-    List<String> warnings =
-        AcmeAddresses.areIn(changed(ring, name))
-                && ring.policy().limits().stream().noneMatch(AcmeAddresses::areIn)
-            ? AcmeAddresses.requireOneBuild(
-                RunningBuilds.survey(updater.session(), updater.folder(), coordinator -> true),
-                ring.software())
-            : List.of();
     return updater.apply(
-        present -> of(present, name), warnings, "the limits of key " + name + " are as asked");
+        present -> of(present, name), List.of(), "the limits of key " + name + " are as asked");
   }
 
   public RingChange of(Ring ring, String name) {

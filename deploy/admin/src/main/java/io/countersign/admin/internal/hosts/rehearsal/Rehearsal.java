@@ -158,7 +158,7 @@ public final class Rehearsal {
         return;
       }
     }
-    String why = away.orElse("no answer in time: it is down, busy, or of an earlier release");
+    String why = away.orElse("no answer in time: it is down or busy");
     queue.tasks.forEach(
         left -> findings.add(left.judge().apply(left.question().unproved(Answer.FAILED, why))));
     queue.tasks.clear();

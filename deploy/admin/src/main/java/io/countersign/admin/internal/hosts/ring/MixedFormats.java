@@ -23,7 +23,7 @@ final class MixedFormats {
 
   private MixedFormats() {}
 
-  /** Returns no use if the coordinator is of an older release, or is still reading its history. */
+  /** Returns no use if the coordinator is still reading its history. */
   static UsedFormats used(ApiClient api) throws InterruptedException {
     try {
       return api.usedFormats();

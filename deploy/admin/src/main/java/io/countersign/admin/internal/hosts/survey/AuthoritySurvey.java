@@ -66,22 +66,15 @@ public final class AuthoritySurvey {
   public AuthorityFacts all() throws InterruptedException {
     try (Inquiries inquiries = new Inquiries(timeout)) {
       Future<Observed<DatabaseView>> servers =
-          inquiries.start(() -> ask("/v1/database", DatabaseView.class, DatabaseView.NONE));
+          inquiries.start(() -> ask("/v1/database", DatabaseView.class));
       Future<Observed<OpenPgpKeys>> openPgp =
-          inquiries.start(() -> ask("/v1/openpgp", OpenPgpKeys.class, OpenPgpKeys.NONE));
+          inquiries.start(() -> ask("/v1/openpgp", OpenPgpKeys.class));
       return authorities().with(inquiries.answer(servers)).withOpenPgp(inquiries.answer(openPgp));
     }
   }
 
-  private <T> Observed<T> ask(String path, Class<T> type, T none) throws InterruptedException {
-    try {
-      return Observed.of(Json.readIgnoringUnknown("api", api.get(path, Duration.ZERO), type));
-    } catch (ClientException e) {
-      if (e.status() == NOT_FOUND) {
-        return Observed.of(none); // From a coordinator of release 0.4.0.
-      }
-      throw e;
-    }
+  private <T> Observed<T> ask(String path, Class<T> type) throws InterruptedException {
+    return Observed.of(Json.readIgnoringUnknown("api", api.get(path, Duration.ZERO), type));
   }
 
   private AuthorityFacts authorities() throws InterruptedException {

@@ -30,7 +30,6 @@ import java.util.stream.Collectors;
  */
 public record RequestSearch(HistoryQuery query, long most, String after, Listener listener) {
   private static final int BAD_REQUEST = 400;
-  private static final int NOT_FOUND = 404;
   private static final int TRIES = 12;
   private static final Duration PAUSE = Duration.ofSeconds(5);
   private static final int LONGEST_LINE = 1000;
@@ -67,10 +66,6 @@ public record RequestSearch(HistoryQuery query, long most, String after, Listene
       try {
         return history.page(query, limit, from);
       } catch (ApiException e) {
-        if (e.status() == NOT_FOUND) {
-          throw new AdminException(
-              Reason.REMOTE, "the coordinator keeps no history of requests: upgrade it");
-        }
         if (e.status() == BAD_REQUEST) {
           throw new AdminException(Reason.LOCAL, String.valueOf(e.getMessage()));
         }

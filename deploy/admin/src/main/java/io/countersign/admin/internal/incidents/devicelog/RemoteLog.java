@@ -1,6 +1,5 @@
 package io.countersign.admin.internal.incidents.devicelog;
 
-import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
@@ -73,11 +72,6 @@ final class RemoteLog {
       return accept(question, fetch(from.source(), question));
     } catch (EvidenceException e) {
       return failed("the answer is malformed");
-    } catch (ApiException e) {
-      if (e.status() != 404) {
-        throw e;
-      }
-      return failed("the coordinator needs an upgrade to 0.6.0");
     }
   }
 

@@ -3,8 +3,6 @@ package io.countersign.admin.internal.incidents.pause;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.coordinator.internal.pause.HeldRequests;
-import io.countersign.coordinator.internal.pause.PauseView;
-import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Hex;
@@ -27,51 +25,24 @@ import java.util.Optional;
  * choose which to keep; the others end. Each is described from the text that its requester signed,
  * because a dishonest coordinator could pass off a grant of many signatures as a harmless document.
  *
- * @param unlisted how many more the coordinator says it holds back, if it says so
+ * @param unlisted how many more the coordinator says it holds back
  */
-record HeldList(List<Item> items, Optional<Integer> unlisted) {
+record HeldList(List<Item> items, int unlisted) {
   private static final int ID_BYTES = 32;
 
   /** One request, with a description only if it is verified. */
   record Item(String id, Optional<String> description) {}
 
   /** Fetches and verifies the requests of one pause's target, or else of all pauses. */
-  static HeldList fetch(CardHolder person, Optional<String> pause, List<PauseView> views)
-      throws InterruptedException {
-    Optional<HeldRequests> held = person.calls().held(pause);
-    List<HeldRequests.Entry> entries =
-        held.isPresent() ? held.get().requests() : fromInbox(person.calls(), views);
+  static HeldList fetch(CardHolder person, Optional<String> pause) throws InterruptedException {
+    HeldRequests held = person.calls().held(pause);
     return new HeldList(
-        entries.stream()
+        held.requests().stream()
             .filter(entry -> Hex.spells(entry.id(), ID_BYTES))
             .limit(Resume.MAX_REQUESTS)
             .map(entry -> new Item(entry.id(), describe(person.ring(), entry)))
             .toList(),
-        held.map(HeldRequests::unlisted));
-  }
-
-  /** Fetches the requests one by one, from a coordinator that does not list them together. */
-  private static List<HeldRequests.Entry> fromInbox(PauseCalls calls, List<PauseView> views)
-      throws InterruptedException {
-    List<PauseView.Waiting> waiting =
-        views.stream()
-            .flatMap(view -> view.waiting().stream())
-            .filter(request -> Hex.spells(request.id(), ID_BYTES))
-            .distinct()
-            .limit(Resume.MAX_REQUESTS)
-            .toList();
-    List<HeldRequests.Entry> entries = new ArrayList<>();
-    for (PauseView.Waiting request : waiting) {
-      try {
-        entries.add(calls.request(request.id(), request.purpose().equals(Grant.PURPOSE)));
-      } catch (ApiException e) {
-        if (e.transientFailure()) {
-          throw e;
-        }
-        entries.add(new HeldRequests.Entry(request.id(), "", ""));
-      }
-    }
-    return entries;
+        held.unlisted());
   }
 
   private static Optional<String> describe(Ring ring, HeldRequests.Entry entry) {
@@ -153,9 +124,8 @@ record HeldList(List<Item> items, Optional<Integer> unlisted) {
                       item.description().orElse("cannot be verified"))));
     }
     lines.add(
-        "The coordinator %s more are not listed. Devices end unlisted ones that are dated over 2 minutes before the pause; the coordinator is trusted to end later ones."
-            .formatted(
-                unlisted.map(count -> "says that " + count).orElse("does not say how many")));
+        "The coordinator says that %d more are not listed. Devices end unlisted ones that are dated over 2 minutes before the pause; the coordinator is trusted to end later ones."
+            .formatted(unlisted));
     return lines;
   }
 }

@@ -3,7 +3,6 @@ package io.countersign.admin.internal.incidents.pause;
 import io.countersign.coordinator.internal.pause.HeldRequests;
 import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.deploy.client.Inbox;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,22 +14,13 @@ interface PauseCalls {
 
   List<PauseView> resume(String signed) throws InterruptedException;
 
-  Optional<HeldRequests> held(Optional<String> pause) throws InterruptedException;
-
-  /** Fetches one request from the inbox, for a coordinator without {@link #held}. */
-  HeldRequests.Entry request(String id, boolean grant) throws InterruptedException;
+  HeldRequests held(Optional<String> pause) throws InterruptedException;
 
   static PauseCalls of(Inbox inbox) {
     return new PauseCalls() {
       @Override
-      public Optional<HeldRequests> held(Optional<String> pause) throws InterruptedException {
+      public HeldRequests held(Optional<String> pause) throws InterruptedException {
         return inbox.held(pause);
-      }
-
-      @Override
-      public HeldRequests.Entry request(String id, boolean grant) throws InterruptedException {
-        return new HeldRequests.Entry(
-            id, inbox.show(id, Duration.ZERO).request(), grant ? inbox.content(id).hex() : "");
       }
 
       @Override

@@ -104,9 +104,7 @@ public record Resuming(
     }
     HeldList held =
         HeldList.fetch(
-            person,
-            scope.equals(EVERYTHING) ? Optional.empty() : Optional.of(pauses.get(0).id()),
-            views);
+            person, scope.equals(EVERYTHING) ? Optional.empty() : Optional.of(pauses.get(0).id()));
     List<String> kept = keep.map(held::kept).orElse(List.of());
     List<String> lines = new ArrayList<>();
     pauses.forEach(one -> lines.add(origin(one, person.ring(), now)));

@@ -4,7 +4,6 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.hosts.RingHome;
-import io.countersign.admin.internal.incidents.devicelog.StoredLog;
 import io.countersign.admin.internal.incidents.pause.PauseResult.State;
 import io.countersign.client.internal.Ticker;
 import io.countersign.coordinator.internal.assessment.Finding;
@@ -17,32 +16,25 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.form.Remarks;
 import io.countersign.protocol.internal.record.RingSites;
-import io.countersign.protocol.log.LogRecord;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Runs {@code pause --device} and {@code resume --device}, with which an operator stops a signing
  * device on their own host, or lets it sign again. It writes or deletes the device's {@link
  * PauseFile}, so it needs no card or coordinator, and works at every record version.
  */
-public record SitePause(String device, PauseFile file, Path log, Ticker ticker) {
+public record SitePause(String device, PauseFile file, Ticker ticker) {
   private static final Duration INTERVAL = Duration.ofMillis(250);
-  private static final String PAUSED = "node-paused-locally";
-  private static final String RESUMED = "node-resumed-locally";
 
   /** Returns the pause of a node on this machine, and fails unless the node is a device. */
   public static SitePause of(NodeConfig node) {
     if (node.part() instanceof NodeConfig.DevicePart part) {
-      return new SitePause(node.node(), PauseFile.beside(part.shares()), node.log(), Ticker.SYSTEM);
+      return new SitePause(node.node(), PauseFile.beside(part.shares()), Ticker.SYSTEM);
     }
     throw new AdminException(
         Reason.LOCAL,
@@ -111,7 +103,7 @@ public record SitePause(String device, PauseFile file, Path log, Ticker ticker) 
         target(),
         List.of(),
         List.of(device),
-        "NOT confirmed: %s. If it is down, it starts paused. If it runs a release before 0.6.0, it ignores the pause: stop it"
+        "NOT confirmed: %s. If it is down, it starts paused. If it runs, stop it"
             .formatted(target()));
   }
 
@@ -141,20 +133,8 @@ public record SitePause(String device, PauseFile file, Path log, Ticker ticker) 
         "resumed: " + target());
   }
 
-  /** Also reads the log, because a device of 0.6.0 cannot write its confirmation under systemd. */
   private boolean isConfirmed(Optional<String> text) {
-    if (file.logged().read().equals(text)) {
-      return true;
-    }
-    try {
-      return StoredLog.lastEntries(log, Set.of(PAUSED, RESUMED), 2).values().stream()
-          .max(Comparator.comparingLong(LogRecord::n))
-          .filter(entry -> entry.kind().equals(PAUSED))
-          .map(entry -> entry.text("text"))
-          .equals(text);
-    } catch (IOException | UncheckedIOException unreadable) {
-      return false;
-    }
+    return file.logged().read().equals(text);
   }
 
   private String target() {

@@ -1,7 +1,6 @@
 package io.countersign.admin.internal.signing.ca;
 
 import io.countersign.admin.AdminException;
-import io.countersign.client.ClientException;
 import io.countersign.client.ca.internal.Inventory;
 import io.countersign.protocol.internal.inventory.CertificateType;
 import java.math.BigInteger;
@@ -18,7 +17,6 @@ import java.util.stream.Collectors;
  * one would report success while the certificate that was meant stays valid.
  */
 public final class UnknownSshSerials {
-  private static final int NOT_FOUND = 404;
   private static final int MOST_EXAMINED = 10;
 
   /** Shorter numbers may be counters or times, which lie close together. */
@@ -31,15 +29,7 @@ public final class UnknownSshSerials {
    */
   public static void check(Inventory inventory, Collection<BigInteger> typed)
       throws InterruptedException {
-    Set<BigInteger> known;
-    try {
-      known = inventory.known(CertificateType.SSH, typed);
-    } catch (ClientException e) {
-      if (e.status() == NOT_FOUND) {
-        return; // From a coordinator of release 0.3.0.
-      }
-      throw e;
-    }
+    Set<BigInteger> known = inventory.known(CertificateType.SSH, typed);
     List<BigInteger> unknown = typed.stream().filter(one -> !known.contains(one)).toList();
     List<BigInteger> examined = unknown.stream().limit(MOST_EXAMINED).toList();
     for (BigInteger serial : examined) {

@@ -9,7 +9,6 @@ import io.countersign.admin.internal.session.FakeTicker;
 import io.countersign.client.ClientException;
 import io.countersign.coordinator.internal.pause.HeldRequests;
 import io.countersign.coordinator.internal.pause.PauseView;
-import io.countersign.deploy.audit.internal.LogSigners;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.device.internal.check.PauseFile;
 import io.countersign.protocol.evidence.Ring;
@@ -21,21 +20,17 @@ import io.countersign.protocol.internal.pause.PauseReceipt;
 import io.countersign.protocol.internal.pause.Repair;
 import io.countersign.protocol.internal.pause.Resume;
 import io.countersign.protocol.internal.pause.SignedPause;
-import io.countersign.protocol.log.LogEntry;
-import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestPauses;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -65,7 +60,12 @@ class PausingTest implements PauseCalls {
   private final List<Resume> consents = new ArrayList<>();
   private String signed = "";
   private int outages;
-  private Optional<HeldRequests> held = Optional.empty();
+  private HeldRequests held =
+      new HeldRequests(
+          List.of(
+              new HeldRequests.Entry(GRANT, MANDATE.parent().jws().text(), MANDATE.content().hex()),
+              new HeldRequests.Entry(REQUEST, DOCUMENT.jws().text(), "")),
+          0);
 
   @Override
   public List<PauseView> list() {
@@ -105,16 +105,8 @@ class PausingTest implements PauseCalls {
   }
 
   @Override
-  public Optional<HeldRequests> held(Optional<String> pause) {
+  public HeldRequests held(Optional<String> pause) {
     return held;
-  }
-
-  @Override
-  public HeldRequests.Entry request(String id, boolean grant) {
-    return new HeldRequests.Entry(
-        id,
-        (id.equals(GRANT) ? MANDATE.parent() : DOCUMENT).jws().text(),
-        grant ? MANDATE.content().hex() : "");
   }
 
   private String id() {
@@ -186,7 +178,7 @@ class PausingTest implements PauseCalls {
                     List.of(
                         new HeldList.Item("aa", Optional.empty()),
                         new HeldList.Item("ab", Optional.empty())),
-                    Optional.empty())
+                    0)
                 .kept(List.of("a")))
         .hasMessageContaining("names 2");
     answersIn(1, "device-1", true);
@@ -222,7 +214,7 @@ class PausingTest implements PauseCalls {
             new HeldRequests.Entry(GRANT, DOCUMENT.jws().text(), ""),
             new HeldRequests.Entry(GRANT, grant, MAKE.grant(1).content().hex()),
             new HeldRequests.Entry(GRANT, grant, "z"))) {
-      held = Optional.of(new HeldRequests(List.of(lie), 7));
+      held = new HeldRequests(List.of(lie), 7);
       assertThatThrownBy(() -> resumeKey("ada", Optional.of(List.of())))
           .hasMessageContaining("cannot be verified");
     }
@@ -250,7 +242,7 @@ class PausingTest implements PauseCalls {
   void aSitesPauseIsConfirmedOnlyByItsDevice(@TempDir Path directory)
       throws IOException, InterruptedException {
     PauseFile file = new PauseFile(directory.resolve("paused"));
-    SitePause site = new SitePause("amber", file, directory.resolve("log"), ticker);
+    SitePause site = new SitePause("amber", file, ticker);
     file.logged().write(Optional.of("an earlier pause"));
 
     assertThat(site.pause("eve", "theft", Instant.EPOCH, WAIT).state()).isEqualTo(State.PAUSING);
@@ -259,28 +251,6 @@ class PausingTest implements PauseCalls {
     assertThat(site.pause("eve", "", Instant.EPOCH, WAIT).state()).isEqualTo(State.STOPPED);
     assertThat(site.resume(said::add, WAIT).text()).isEqualTo("resumed: device amber");
     assertThat(file.read()).isEmpty();
-  }
-
-  @Test
-  void theLogConfirmsForADeviceThatCanWriteNothingElse(@TempDir Path directory)
-      throws IOException, InterruptedException {
-    PauseFile file = new PauseFile(directory.resolve("paused"));
-    SitePause site = new SitePause("device-1", file, directory.resolve("log"), ticker);
-    try (NodeLog log =
-        NodeLog.create(
-            site.log(), LogSigners.of("device-1", MADE.identity("device-1")), Clock.systemUTC())) {
-      ticker.in(
-          1,
-          () ->
-              log.commit(
-                  List.of(
-                      LogEntry.of(
-                          "node-paused-locally", Map.of("text", file.read().orElseThrow())))));
-      assertThat(site.pause("eve", "", Instant.EPOCH, WAIT).state()).isEqualTo(State.STOPPED);
-      ticker.in(1, () -> log.commit(List.of(LogEntry.of("node-resumed-locally", Map.of()))));
-      assertThat(site.resume(said::add, WAIT).acknowledged()).containsExactly("device-1");
-      assertThat(site.pause("eve", "", Instant.EPOCH, WAIT).state()).isEqualTo(State.PAUSING);
-    }
   }
 
   @Test

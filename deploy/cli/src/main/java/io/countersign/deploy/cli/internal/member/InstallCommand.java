@@ -115,7 +115,7 @@ public final class InstallCommand implements Callable<Integer> {
                     .formatted(name, place)));
     if (!updated.isEmpty() && ring.interimCoordinator().isPresent()) {
       Console.say(
-          "these accept the interim coordinator: %s. Nodes that need a restart exit with 75 for it; restart those of release 0.4.0 or earlier yourself"
+          "these accept the interim coordinator: %s. Nodes that need a restart exit with 75 for it"
               .formatted(String.join(", ", updated)));
     } else if (!updated.isEmpty()) {
       Console.say(

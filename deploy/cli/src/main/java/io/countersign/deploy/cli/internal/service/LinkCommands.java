@@ -64,7 +64,7 @@ final class LinkCommands {
             List.of("Terminals that trust only the old link keys will get nothing more."),
             options().isNonInteractive());
       }
-      // A service of release 0.3.0 does not say what it dropped.
+
       Map<?, ?> answer = service.post("rotate-link", new ReleaseActs.Rotation(finish), Map.class);
       List<String> text = new ArrayList<>();
       text.add(

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
       "Approve a build of Countersign for the ring.",
       "Once the record names builds, a device or service that runs another does not arm. The builds"
           + " in use stay allowed until --finish. 'node update' installs the new one.",
-      "Example: countersign ring software countersign-0.2.0.tar.gz",
+      "Example: countersign ring software countersign-0.9.0.tar.gz",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

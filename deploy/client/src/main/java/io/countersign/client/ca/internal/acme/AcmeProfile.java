@@ -55,7 +55,7 @@ public final class AcmeProfile {
 
   /** What may differ between certificates for the same order and CSR. */
   public enum Form {
-    /** The common name is the order's first. Validators of release 0.3.0 know no other form. */
+    /** The common name is the order's first. Only stored drafts have this form. */
     FIRST_NAME,
     /** The common name is the CSR's, if it has one. */
     AS_REQUESTED,

@@ -29,8 +29,8 @@ public sealed interface ValidatorQuestion {
   }
 
   /**
-   * As {@link Finalize}, with a choice of the form. Validators of release 0.3.0 call it malformed.
-   * It is flat, because coordinators check the member {@code issuer}.
+   * As {@link Finalize}, with a choice of the form. It is flat, because coordinators check the
+   * member {@code issuer}.
    */
   record FinalizeAs(
       AcmeOrder order,
@@ -47,7 +47,7 @@ public sealed interface ValidatorQuestion {
   }
 
   /**
-   * Asks for the form that all releases know.
+   * Asks for the form {@link AcmeProfile.Form#FIRST_NAME}.
    *
    * @param account the account's JWK
    * @param message the client's own finalize message, which has the CSR

@@ -26,21 +26,12 @@ public record ValidatorReports(List<Report> reports) {
           "badCSR",
           "malformed");
 
-  /** How a validator of release 0.3.0 answers a question about tls-alpn-01. */
-  private static final String UNKNOWN_CHALLENGE = "the order has no such challenge";
-
   /**
    * @param error an error type of RFC 8555; empty for success
    */
   public record Report(String node, Octets statement, String error, String detail) {
     private boolean isVerdict() {
-      return VERDICTS.contains(error) && !detail.equals(UNKNOWN_CHALLENGE);
-    }
-
-    private String cause() {
-      return detail.equals(UNKNOWN_CHALLENGE)
-          ? "it does not know this challenge: upgrade it, or use another"
-          : detail;
+      return VERDICTS.contains(error);
     }
   }
 
@@ -90,7 +81,7 @@ public record ValidatorReports(List<Report> reports) {
       if (report.filter(one -> one.error().isEmpty()).isEmpty()) {
         byCause
             .computeIfAbsent(
-                report.map(Report::cause).orElse("no answer"), cause -> new ArrayList<>())
+                report.map(Report::detail).orElse("no answer"), cause -> new ArrayList<>())
             .add(node);
       }
     }

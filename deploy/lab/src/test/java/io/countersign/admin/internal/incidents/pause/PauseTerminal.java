@@ -1,7 +1,6 @@
 package io.countersign.admin.internal.incidents.pause;
 
 import io.countersign.client.internal.Ticker;
-import io.countersign.coordinator.internal.pause.HeldRequests;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.pause.Pause;
@@ -24,12 +23,7 @@ public record PauseTerminal(
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   /** The coordinator's routes, for other packages to implement. */
-  public interface Routes extends PauseCalls {
-    @Override
-    default HeldRequests.Entry request(String id, boolean grant) {
-      throw new AssertionError("only a coordinator of release 0.6.0 is asked this");
-    }
-  }
+  public interface Routes extends PauseCalls {}
 
   /** A command's result, and all that it printed. */
   public record Told(PauseResult result, List<String> lines) {}

@@ -129,8 +129,8 @@ final class Team implements AutoCloseable {
       }
 
       @Override
-      public Optional<HeldRequests> held(Optional<String> pause) {
-        return board.held(person, pause);
+      public HeldRequests held(Optional<String> pause) {
+        return board.held(person, pause).orElseThrow();
       }
 
       private List<PauseView> after(CompletableFuture<Boolean> stored) {

@@ -158,8 +158,8 @@ final class Thief {
       }
 
       @Override
-      public Optional<HeldRequests> held(Optional<String> pause) {
-        return Optional.empty();
+      public HeldRequests held(Optional<String> pause) {
+        return new HeldRequests(List.of(), 0);
       }
     };
   }
