@@ -20,6 +20,7 @@ import io.countersign.coordinator.internal.assessment.facts.Issuer;
 import io.countersign.coordinator.internal.assessment.facts.Observed;
 import io.countersign.coordinator.internal.assessment.facts.OpenPgpKeys;
 import io.countersign.coordinator.internal.assessment.facts.RingHosts;
+import io.countersign.coordinator.internal.assessment.facts.TooOldNodes;
 import io.countersign.coordinator.internal.assessment.findings.IssuerFindings;
 import io.countersign.coordinator.internal.ca.AuthoritySurvey;
 import io.countersign.coordinator.internal.ca.CaService;
@@ -140,6 +141,10 @@ final class FactFinder {
                 unread))
         .thenCombine(authorities, (facts, found) -> facts.with(found, issuers))
         .thenApply(facts -> facts.with(coordinators()))
+        .thenCombine(
+            orElse(asker.ask(CoordinatorCommand.GetFormatVersions::new), Map.of()),
+            (facts, versions) ->
+                facts.withTooOld(TooOldNodes.of(ring, versions, builds.join(), List.of())))
         .thenApply(facts -> facts.withPauses(PauseBoard.get(asker.system()).views()))
         .thenCombine(receipts, (facts, texts) -> facts.with(CopyReceipts.NONE.with(ring, texts)));
   }

@@ -109,6 +109,7 @@ public final class CurePlan {
           APPROVERS_LOCKED,
           BUILD_DIFFERS,
           BUILD_NOT_NAMED,
+          NODE_TOO_OLD,
           SOURCE_UNHEARD,
           SATELLITE_UNHEARD,
           UNIT_STOPPED,

@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param tokens the access tokens of the requester who asks
  * @param issuers one for each requester whose CI jobs have OIDC tokens
  * @param receipts the hosts' signed statements that backups' files exist; empty to leave them aside
+ * @param tooOld as {@link TooOldNodes#of} finds them
  */
 public record Facts(
     Ring ring,
@@ -34,7 +35,8 @@ public record Facts(
     List<Issuer> issuers,
     Optional<CopyReceipts> receipts,
     List<PauseView> pauses,
-    CoordinatorReport coordinators) {
+    CoordinatorReport coordinators,
+    List<String> tooOld) {
   /** Creates facts that leave authorities and issuers aside. */
   public Facts(Ring ring, Instant now, Optional<Reports> reports, List<TokenView> tokens) {
     this(
@@ -46,26 +48,42 @@ public record Facts(
         List.of(),
         Optional.empty(),
         List.of(),
-        CoordinatorReport.NONE);
+        CoordinatorReport.NONE,
+        List.of());
   }
 
   public Facts with(AuthorityFacts authorities, List<Issuer> issuers) {
     return new Facts(
-        ring, now, reports, tokens, authorities, issuers, receipts, pauses, coordinators);
+        ring, now, reports, tokens, authorities, issuers, receipts, pauses, coordinators, tooOld);
   }
 
   public Facts with(CopyReceipts known) {
     return new Facts(
-        ring, now, reports, tokens, authorities, issuers, Optional.of(known), pauses, coordinators);
+        ring,
+        now,
+        reports,
+        tokens,
+        authorities,
+        issuers,
+        Optional.of(known),
+        pauses,
+        coordinators,
+        tooOld);
   }
 
   public Facts withPauses(List<PauseView> listed) {
     return new Facts(
-        ring, now, reports, tokens, authorities, issuers, receipts, listed, coordinators);
+        ring, now, reports, tokens, authorities, issuers, receipts, listed, coordinators, tooOld);
   }
 
   public Facts with(CoordinatorReport report) {
-    return new Facts(ring, now, reports, tokens, authorities, issuers, receipts, pauses, report);
+    return new Facts(
+        ring, now, reports, tokens, authorities, issuers, receipts, pauses, report, tooOld);
+  }
+
+  public Facts withTooOld(List<String> nodes) {
+    return new Facts(
+        ring, now, reports, tokens, authorities, issuers, receipts, pauses, coordinators, nodes);
   }
 
   /** Returns the devices' PKCS#11 tokens of which the coordinator has heard since it started. */

@@ -71,6 +71,7 @@ public record Assessment(
         new Parties(ring, facts.reports().map(Facts.Reports::status), signs.orElse(Signs.NONE))
             .all();
     List<Finding> findings = new ArrayList<>(RecordFindings.of(facts));
+    TooOldFindings.of(facts).ifPresent(findings::add);
     findings.addAll(PauseFindings.of(ring, facts.pauses()));
     shares.map(PauseFindings::ofDevices).ifPresent(findings::addAll);
     // Before the rest, whose cures need valid cards.

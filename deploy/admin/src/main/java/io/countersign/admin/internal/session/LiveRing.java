@@ -25,6 +25,9 @@ public interface LiveRing extends AutoCloseable {
   /** Returns what the coordinators know of each other. */
   CoordinatorReport group() throws InterruptedException;
 
+  /** Returns the nodes that are known to be too old to run beside this release. */
+  List<String> tooOld() throws InterruptedException;
+
   /** See {@link RecordSync#fetch}. */
   void fetch() throws IOException, InterruptedException;
 
@@ -55,6 +58,12 @@ public interface LiveRing extends AutoCloseable {
       @Override
       public CoordinatorReport group() throws InterruptedException {
         return CoordinatorSurvey.of(session.api().connections(), session.ring()).report();
+      }
+
+      @Override
+      public List<String> tooOld() throws InterruptedException {
+        return CoordinatorSurvey.of(session.api().connections(), session.ring())
+            .tooOld(session.api(), session.ring());
       }
 
       @Override

@@ -52,8 +52,7 @@ final class GroupCheck {
   private static List<Finding> ask(RingFolder folder, NodeConfig config, NodeKeys keys, Clock clock)
       throws InterruptedException {
     Ring ring = keys.ring();
-    int coordinators = ring.inForce(Role.COORDINATOR).size();
-    if (coordinators == 1) {
+    if (ring.inForce(Role.COORDINATOR).size() == 1) {
       return List.of();
     }
     var part = (NodeConfig.CoordinatorPart) Moves.applied(config, ring).part();
@@ -65,7 +64,7 @@ final class GroupCheck {
             keys.tls(),
             new RecordFiles(keys.records().file(0)),
             clock);
-    Optional<CoordinatorReport> report = CoordinatorSurvey.reportOf(connection, coordinators);
+    Optional<CoordinatorReport> report = CoordinatorSurvey.reportOf(connection);
     TokensAndBackups tokensAndBackups = new LastKnownTokensAndBackups(folder, ring).offline();
     return report
         .filter(CoordinatorReport::isGroup)

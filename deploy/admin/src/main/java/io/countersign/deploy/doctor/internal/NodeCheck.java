@@ -1,5 +1,7 @@
 package io.countersign.deploy.doctor.internal;
 
+import io.countersign.admin.internal.hosts.RunningCommand;
+import io.countersign.coordinator.internal.assessment.facts.TooOldNodes;
 import io.countersign.coordinator.internal.assessment.findings.ExpiryFindings;
 import io.countersign.coordinator.shared.NotOurDatabase;
 import io.countersign.deploy.audit.LogAudit;
@@ -268,7 +270,11 @@ final class NodeCheck {
     try {
       Optional<ProcessHandle> alive = node.find();
       Optional<String> givenUp = node.whyGivenUp();
-      if (alive.isPresent()) {
+      if (alive.map(RunningCommand::of).filter(RunningCommand::isTooOld).isPresent()) {
+        parts.add(
+            Diagnoses.wrong(
+                "process", TooOldNodes.describe(List.of(node.name())) + "; " + TooOldNodes.CURE));
+      } else if (alive.isPresent()) {
         parts.add(Diagnoses.good("process", "runs with pid " + alive.get().pid()));
       } else if (node.held()) {
         parts.add(

@@ -43,6 +43,8 @@ public final class FakeRing implements LiveRing {
 
   public String halted = "";
 
+  public final List<String> tooOld = new ArrayList<>();
+
   /** The time that the next status is under way. */
   public Duration delay = Duration.ZERO;
 
@@ -162,6 +164,11 @@ public final class FakeRing implements LiveRing {
     }
     return new CoordinatorReport(
         CoordinatorReport.VERSION, serving, CoordinatorReport.GROUP, /* forming= */ false, all);
+  }
+
+  @Override
+  public List<String> tooOld() {
+    return tooOld;
   }
 
   @Override

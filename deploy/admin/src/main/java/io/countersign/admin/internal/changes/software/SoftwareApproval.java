@@ -57,7 +57,7 @@ public final class SoftwareApproval {
     if (!allowOlder) {
       now.current().ifPresent(current -> SoftwareChange.requireNotOlder(build, current.version()));
     }
-    SoftwareChange.requireReadable(build, updater.ring());
+    SoftwareChange.requireCompatible(build);
     updater.requireVersion(Feature.POLICY.version(), "it names a build");
     List<String> known = new ArrayList<>(keep);
     known.add(build.hash());

@@ -2,10 +2,10 @@ package io.countersign.admin.internal.changes.software;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
+import io.countersign.coordinator.internal.assessment.facts.TooOldNodes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Software;
-import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.licence.Version;
 import java.util.List;
 import java.util.stream.Stream;
@@ -104,19 +104,12 @@ public final class SoftwareChange {
     return new AdminException(Reason.REFUSED, "nothing was changed: " + why);
   }
 
-  /**
-   * Refuses release 0.2.0, which calls itself 0.1.0, if it could not read the record that names it.
-   */
-  public static void requireReadable(Software.Build build, Ring ring) {
-    boolean consents =
-        ring.keys().stream()
-            .anyMatch(key -> !key.deleted() && ring.settings(key.name()).ownerConsent());
-    if (build.version().matches("0\\.[12]\\..*")
-        && (Feature.VOTED_CONSENTS.in(ring.formatVersion())
-            || (consents && !ring.software().builds().contains(build)))) {
-      throw new AdminException(
-          Reason.REFUSED,
-          "that build cannot read records of version 4, which this ring has or would need for a key's consent: name a later build");
+  /** Refuses a build that cannot run beside this release. */
+  public static void requireCompatible(Software.Build build) {
+    if (TooOldNodes.isTooOld(build.version())) {
+      throw refused(
+          "version %s cannot run beside this release: go back to %s first, and use its commands from there"
+              .formatted(build.version(), TooOldNodes.OLDEST));
     }
   }
 }

@@ -8,7 +8,10 @@ import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport;
 import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport.Member;
 import io.countersign.coordinator.internal.assessment.facts.TokensAndBackups;
+import io.countersign.coordinator.internal.assessment.facts.TooOldNodes;
 import io.countersign.coordinator.internal.assessment.findings.Assessment;
+import io.countersign.deploy.client.ApiClient;
+import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.internal.CoordinatorState;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Asks each of the ring's coordinators directly for its health and its view of the others, so that
@@ -28,14 +32,18 @@ import java.util.TreeMap;
  *
  * @param signs each coordinator's state as this machine sees it, with the reason if it stands by
  * @param report the report of the serving coordinator, or else of the one that reaches most others
+ * @param withoutReport the coordinators that do not know the route of the report, which release
+ *     0.8.0 added
  */
-public record CoordinatorSurvey(List<Sign> signs, CoordinatorReport report) {
+public record CoordinatorSurvey(
+    List<Sign> signs, CoordinatorReport report, List<String> withoutReport) {
   private static final int NOT_FOUND = 404;
 
   public static CoordinatorSurvey of(Coordinators api, Ring ring) throws InterruptedException {
     List<Ring.Party> all = ring.inForce(Role.COORDINATOR);
     List<Sign> signs = new ArrayList<>();
     List<CoordinatorReport> reports = new ArrayList<>();
+    List<String> withoutReport = new ArrayList<>();
     Optional<CoordinatorReport> serving = Optional.empty();
     for (Ring.Party party : all) {
       Optional<CoordinatorConnection> connection =
@@ -48,9 +56,15 @@ public record CoordinatorSurvey(List<Sign> signs, CoordinatorReport report) {
               : Sign.unknown(party.name(), "this requester does not have its address");
       signs.add(sign);
       if (connection.isPresent() && !sign.is(Sign.DOWN)) {
-        Optional<CoordinatorReport> report = reportOf(connection.get(), all.size());
-        report.ifPresent(reports::add);
-        serving = sign.detail().equals(Sign.SERVES) ? report : serving;
+        try {
+          CoordinatorReport report = fetchReport(connection.get());
+          reports.add(report);
+          serving = sign.detail().equals(Sign.SERVES) ? Optional.of(report) : serving;
+        } catch (ClientException e) {
+          if (e.status() == NOT_FOUND) {
+            withoutReport.add(party.name());
+          }
+        }
       }
     }
     CoordinatorReport best =
@@ -61,7 +75,24 @@ public record CoordinatorSurvey(List<Sign> signs, CoordinatorReport report) {
     Map<String, List<String>> settings = new TreeMap<>();
     reports.forEach(answer -> settings.putAll(answer.settings()));
     return new CoordinatorSurvey(
-        signs, (best.isGroup() ? best : withOtherStores(best, reports)).withSettings(settings));
+        signs,
+        (best.isGroup() ? best : withOtherStores(best, reports)).withSettings(settings),
+        withoutReport);
+  }
+
+  /**
+   * Returns the nodes whose release is too old. It asks only the coordinators that have answered.
+   */
+  public List<String> tooOld(ApiClient api, Ring ring) throws InterruptedException {
+    Predicate<String> answered =
+        name -> signs.stream().noneMatch(sign -> sign.name().equals(name) && sign.is(Sign.DOWN));
+    Map<String, Integer> versions;
+    try {
+      versions = api.formatVersions(answered);
+    } catch (ApiException refused) {
+      versions = Map.of(); // The state of that coordinator is another finding.
+    }
+    return TooOldNodes.of(ring, versions, api.builds(answered), withoutReport);
   }
 
   /**
@@ -87,23 +118,20 @@ public record CoordinatorSurvey(List<Sign> signs, CoordinatorReport report) {
     return new Sign(name, Sign.UP, 0, Sign.SERVES);
   }
 
-  /**
-   * Returns one coordinator's report, if it gives one to this caller.
-   *
-   * @param coordinators how many the ring has
-   */
-  public static Optional<CoordinatorReport> reportOf(
-      CoordinatorConnection connection, int coordinators) throws InterruptedException {
+  /** Returns one coordinator's report, if it gives one to this caller. */
+  public static Optional<CoordinatorReport> reportOf(CoordinatorConnection connection)
+      throws InterruptedException {
     try {
-      byte[] json = get(connection, CoordinatorReport.PATH);
-      return Optional.of(Json.readIgnoringUnknown("api", json, CoordinatorReport.class));
-    } catch (ClientException e) {
-      // Releases up to 0.7.0 have no report, and need a database for several coordinators.
-      return e.status() == NOT_FOUND && coordinators > 1
-          ? Optional.of(
-              CoordinatorReport.withoutGroup(connection.coordinator(), CoordinatorReport.DATABASE))
-          : Optional.empty();
+      return Optional.of(fetchReport(connection));
+    } catch (ClientException none) {
+      return Optional.empty();
     }
+  }
+
+  private static CoordinatorReport fetchReport(CoordinatorConnection connection)
+      throws InterruptedException {
+    return Json.readIgnoringUnknown(
+        "api", get(connection, CoordinatorReport.PATH), CoordinatorReport.class);
   }
 
   private static byte[] get(CoordinatorConnection connection, String path)

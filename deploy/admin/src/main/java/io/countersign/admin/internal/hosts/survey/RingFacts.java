@@ -37,9 +37,12 @@ public final class RingFacts {
       catchUp.run();
       status = api.status(); // Further records may have come meanwhile.
     }
-    boolean serves = status.halted().isEmpty();
+
     boolean detailed = PolicyDetails.exist(ring);
     CoordinatorSurvey coordinators = CoordinatorSurvey.of(api.connections(), ring);
+    List<String> tooOld = coordinators.tooOld(api, ring);
+    // A coordinator that is too old lacks some of the routes below, or fields in their answers.
+    boolean serves = status.halted().isEmpty() && !tooOld.contains(status.coordinator());
     Facts.Reports reports =
         new Facts.Reports(
             status,
@@ -60,7 +63,8 @@ public final class RingFacts {
         IssuerSurvey.of(IssuerFindings.identities(ring), timeout),
         Optional.empty(),
         serves && Feature.PAUSES.in(ring.formatVersion()) ? api.pauses() : List.of(),
-        coordinators.report());
+        coordinators.report(),
+        tooOld);
   }
 
   /** Returns what is known while no coordinator answers. */

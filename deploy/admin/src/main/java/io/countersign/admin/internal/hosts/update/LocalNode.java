@@ -1,13 +1,13 @@
 package io.countersign.admin.internal.hosts.update;
 
 import io.countersign.admin.internal.hosts.NodeStop;
+import io.countersign.admin.internal.hosts.RunningCommand;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.ProcessExit;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,12 +26,12 @@ record LocalNode(Ring.Party party, RingFolder.NodeFolder folder) implements Supe
 
     @Override
     public boolean runs(Path build) {
-      try {
-        byte[] line = Files.readAllBytes(Path.of("/proc", Long.toString(handle.pid()), "cmdline"));
-        return new String(line, StandardCharsets.UTF_8).contains(build + "/lib/");
-      } catch (IOException ended) {
-        return false;
-      }
+      return RunningCommand.of(handle).runs(build);
+    }
+
+    @Override
+    public boolean isTooOld() {
+      return RunningCommand.of(handle).isTooOld();
     }
   }
 

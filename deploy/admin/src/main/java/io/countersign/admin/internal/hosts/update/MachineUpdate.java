@@ -12,6 +12,7 @@ import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.Ticker;
 import io.countersign.coordinator.internal.assessment.cures.UnlockAdvice;
+import io.countersign.coordinator.internal.assessment.facts.TooOldNodes;
 import io.countersign.deploy.client.internal.CoordinatorState;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.ProcessLock;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -160,6 +162,9 @@ public final class MachineUpdate {
       }
       results.put(node.name(), running ? "unchanged" : "not-running");
     }
+    if (!restarts.isEmpty()) {
+      requireRollingUpdate(live, nodes, build);
+    }
     standbysFirst(restarts, live);
     // A node that an interrupted update left on trial may be down, so it goes first.
     restarts.sort(Comparator.comparing(node -> !node.choice().isOnTrial()));
@@ -191,6 +196,29 @@ public final class MachineUpdate {
     named.add(build.hash());
     store.retain(named);
     return results;
+  }
+
+  /**
+   * Refuses to start a build beside nodes that are too old for it. Release 0.8.0 runs beside them.
+   */
+  private static void requireRollingUpdate(
+      LiveRing live, List<SupervisedNode> nodes, Software.Build build)
+      throws IOException, InterruptedException {
+    if (build.version().startsWith(TooOldNodes.OLDEST)) {
+      return;
+    }
+    Set<String> tooOld = new TreeSet<>(live.tooOld());
+    for (SupervisedNode node : nodes) {
+      if (node.process().filter(SupervisedNode.Instance::isTooOld).isPresent()) {
+        tooOld.add(node.name());
+      }
+    }
+    if (!tooOld.isEmpty()) {
+      throw new AdminException(
+          Reason.CANNOT_SUCCEED,
+          "no node was restarted: %s. To go on, %s"
+              .formatted(TooOldNodes.describe(List.copyOf(tooOld)), TooOldNodes.CURE));
+    }
   }
 
   /**

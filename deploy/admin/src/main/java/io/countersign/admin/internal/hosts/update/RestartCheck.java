@@ -1,7 +1,11 @@
 package io.countersign.admin.internal.hosts.update;
 
+import io.countersign.admin.internal.hosts.RunningCommand;
+import io.countersign.coordinator.internal.assessment.facts.TooOldNodes;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.local.NodeProcess;
+import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.BuildChoice;
 import io.countersign.deploy.node.StartCheck;
 import io.countersign.protocol.evidence.Ring;
@@ -40,6 +44,10 @@ public final class RestartCheck {
     for (Path conf : confs) {
       restarting.add(NodeConfigReader.read(conf).node());
     }
+    List<String> tooOld = tooOld(confs);
+    if (!tooOld.isEmpty()) {
+      found.add(TooOldNodes.describe(tooOld) + "; " + TooOldNodes.CURE);
+    }
     for (Path conf : confs) {
       Ring ring = new BuildChoice(conf).ring();
       String node = NodeConfigReader.read(conf).node();
@@ -53,6 +61,19 @@ public final class RestartCheck {
                       && (!ring.isInCluster(other) || listens(other))));
     }
     return List.copyOf(found);
+  }
+
+  /** Returns the nodes whose running process is too old to stand beside this release. */
+  static List<String> tooOld(List<Path> confs) throws IOException {
+    List<String> names = new ArrayList<>();
+    for (Path conf : confs) {
+      NodeProcess node =
+          new NodeProcess(new RingFolder.NodeFolder(conf.toAbsolutePath().resolveSibling("")));
+      if (node.find().map(RunningCommand::of).filter(RunningCommand::isTooOld).isPresent()) {
+        names.add(node.name());
+      }
+    }
+    return names;
   }
 
   static List<String> objections(

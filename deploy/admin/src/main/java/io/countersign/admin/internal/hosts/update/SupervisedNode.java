@@ -15,6 +15,9 @@ interface SupervisedNode {
 
     /** Returns true if its class path is in a build's directory. */
     boolean runs(Path build);
+
+    /** Returns true if its release cannot run beside this one. */
+    boolean isTooOld();
   }
 
   Ring.Party party();

@@ -65,6 +65,14 @@ class SoftwareChangeTest {
   }
 
   @Test
+  void aBuildThatCannotRunBesideThisReleaseIsRefused() {
+    SoftwareChange.requireCompatible(build("a", "0.8.0-SNAPSHOT"));
+    SoftwareChange.requireCompatible(build("a", "0.10.0"));
+    assertThatThrownBy(() -> SoftwareChange.requireCompatible(build("a", "0.7.0-SNAPSHOT")))
+        .hasMessageContaining("go back to 0.8.0 first");
+  }
+
+  @Test
   void anOlderVersionIsRefused() {
     SoftwareChange.requireNotOlder(B, A.version());
     assertThatThrownBy(() -> SoftwareChange.requireNotOlder(A, B.version()))

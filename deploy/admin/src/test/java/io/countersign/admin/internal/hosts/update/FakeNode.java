@@ -40,10 +40,16 @@ final class FakeNode implements SupervisedNode {
     public boolean runs(Path build) {
       return build.getFileName().toString().equals(hash);
     }
+
+    @Override
+    public boolean isTooOld() {
+      return tooOld && hash.equals(BuildChoice.INSTALLED);
+    }
   }
 
   Start onNew = Start.WORKS;
   Start onFormer = Start.WORKS;
+  boolean tooOld;
   Ring ownRing;
 
   /** The seconds at which it was told to stop. */
