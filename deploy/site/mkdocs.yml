@@ -104,7 +104,6 @@ nav:
       - guides/after-a-theft.md
       - guides/a-stolen-coordinator.md
   - Upgrade:
-      - guides/upgrade.md
       - operate/upgrading.md
       - operate/older-rings.md
       - reference/release-notes.md

@@ -69,7 +69,7 @@ upgrade_site() {
 }
 upgrade() {
   local host signing build
-  page_turn "$guides/upgrade.md"
+  page_turn "$guides/../operate/upgrading.md"
   repack
   for host in fra ams par ada ben cy dee; do cp -r "$work/new" "$(host_path "$host" /home/user)"; done
   follow '--show new/'
