@@ -11,7 +11,6 @@ import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.engine.internal.token.ProtectedFiles;
 import io.countersign.protocol.engine.internal.token.Protection;
 import io.countersign.protocol.evidence.Ring;
@@ -79,7 +78,7 @@ class Release070SamplesIT {
 
     assertThat(run(samples.home(), "ring", "ceremony", "verify", transcript)).isZero();
     assertThat(List.of(stored, PlanFile.read(ringFile, samples.clock())))
-        .allMatch(plan -> Boolean.TRUE.equals(PlanAccess.of(plan).recommended()));
+        .allMatch(plan -> Boolean.TRUE.equals(plan.access().recommended()));
     assertThat(setup.formats()).containsExactly("openpgp", "minisign");
     assertThat(setup.custodians()).containsExactly("ada", "bo", "cy");
     assertThat(setup.ci().orElseThrow().id()).isEqualTo("123456");

@@ -2,6 +2,7 @@ package io.countersign.deploy.fuzz;
 
 import io.countersign.deploy.config.RingFileReader;
 import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.ceremony.internal.PlanV2;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import java.util.List;
@@ -26,7 +27,7 @@ final class Plans implements Entry {
   @Override
   public boolean take(byte[] octets) {
     try {
-      Plan.read(Json.write(Json.read("ceremony:plan", octets, Plan.class)));
+      Plan.read(Json.write(Json.read("ceremony:plan", octets, PlanV2.class)));
       return true;
     } catch (EvidenceException refused) {
       return false;

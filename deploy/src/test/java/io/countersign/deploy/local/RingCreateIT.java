@@ -39,7 +39,7 @@ class RingCreateIT {
   @Test
   @Tag("slow")
   void aSignalLeavesNoKey() throws Exception {
-    Process create = create();
+    Process create = create("--machines");
     awaitLine(create, "keys of agents-");
     assertThat(making()).hasSize(1);
     create.destroy();

@@ -1,6 +1,5 @@
 package io.countersign.protocol.ceremony;
 
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -44,7 +43,7 @@ public final class Members {
 
   private Members(Plan plan) {
     this.plan = plan;
-    for (Enrolment card : PlanAccess.of(plan).people()) {
+    for (Enrolment card : plan.access().people()) {
       people.put(card.name(), card);
       attest(plan, card, made);
     }

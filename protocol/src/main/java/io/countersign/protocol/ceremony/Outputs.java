@@ -1,7 +1,5 @@
 package io.countersign.protocol.ceremony;
 
-import io.countersign.protocol.ceremony.internal.ChosenVersion;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
@@ -153,12 +151,12 @@ public final class Outputs {
             members.agents(),
             keys,
             plan.guards());
-    Configuration content = new Configuration(record, PlanAccess.of(plan).policy());
+    Configuration content = new Configuration(record, plan.access().policy());
     return admin.unsigned(
         RingRecord.TYPE,
-        ChosenVersion.ofPlan(plan.v())
-            .map(chosen -> content.firstPayload(chosen.records()))
-            .orElseGet(content::firstPayload));
+        plan.v() == Plan.VERSION
+            ? content.firstPayload()
+            : content.firstPayload(Plan.recordVersion(plan.v())));
   }
 
   /**

@@ -2,7 +2,9 @@ package io.countersign.protocol.ceremony;
 
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.ceremony.internal.PlanSigners;
+import io.countersign.protocol.ceremony.internal.PlanV1;
 import io.countersign.protocol.ceremony.internal.PlanV2;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.GuardPolicy;
@@ -27,10 +29,9 @@ import java.util.stream.Stream;
  * The plan of a ceremony: a new ring, or keys to add to an existing one. People review it before
  * any key is generated. An instance has passed {@link PlanCheck} and holds no secrets.
  *
- * @param v version: 1, or 2 if the new ring has an access policy
+ * @param v {@link #NEW_RING} or {@link #VERSION}; stored plans also have the versions between
  * @param ring the ring's name
- * @param nonce 32 random hexadecimal digits, so that two runs of one file are different ceremonies.
- *     In version 2, the access terms follow them; treat the value as opaque
+ * @param nonce 32 random hexadecimal digits, so that two runs of one file are different ceremonies
  * @param issued the configuration record's issue time and the start of its certificates' validity,
  *     in seconds since 1970
  * @param notAfter the expiry of certificates and cards, in seconds since 1970
@@ -42,6 +43,7 @@ import java.util.stream.Stream;
  * @param manufacturers the approved manufacturers of devices and cards; if there are none, hardware
  *     is not attested and the ceremony's sites must be physically protected
  * @param before the existing ring that gets the keys; {@link RingBefore#NONE} for a new ring
+ * @param access the new ring's access policy; {@link PlanAccess#NONE} in version 1
  */
 public record Plan(
     int v,
@@ -55,8 +57,13 @@ public record Plan(
     List<PlanKey> keys,
     PlanGuard guard,
     List<Manufacturer> manufacturers,
-    RingBefore before) {
+    RingBefore before,
+    PlanAccess access) {
+  /** The version of a plan without an access policy, which is all that further keys need. */
   public static final int VERSION = 1;
+
+  /** The version of a new ring's plan. */
+  public static final int NEW_RING = 4;
 
   /**
    * The sender name of the table, which relays and coordinates the ceremony. No party may have it.
@@ -139,26 +146,16 @@ public record Plan(
             keys,
             guard,
             manufacturers,
-            before);
+            before,
+            access);
     if (!wrong.isEmpty()) {
       throw new EvidenceException("ceremony:plan", String.join("; ", wrong));
     }
   }
 
-  /** Creates the plan of a new ring. */
-  public Plan(
-      int v,
-      String ring,
-      String nonce,
-      long issued,
-      long notAfter,
-      String lead,
-      List<Seat> seats,
-      List<Agent> agents,
-      List<PlanKey> keys,
-      PlanGuard guard,
-      List<Manufacturer> manufacturers) {
-    this(
+  /** Returns a copy with other access terms. */
+  public Plan with(PlanAccess other) {
+    return new Plan(
         v,
         ring,
         nonce,
@@ -170,21 +167,18 @@ public record Plan(
         keys,
         guard,
         manufacturers,
-        RingBefore.NONE);
+        before,
+        other);
   }
 
-  /** Creates the plan of a new ring without heartbeats or manufacturer attestation. */
-  public Plan(
-      int v,
-      String ring,
-      String nonce,
-      long issued,
-      long notAfter,
-      String lead,
-      List<Seat> seats,
-      List<Agent> agents,
-      List<PlanKey> keys) {
-    this(v, ring, nonce, issued, notAfter, lead, seats, agents, keys, PlanGuard.NONE, List.of());
+  /** Returns the version of record 0 of the ring that a plan of this version creates. */
+  static int recordVersion(int v) {
+    return switch (v) {
+      case 1 -> RingRecord.VERSION;
+      case 2 -> AccessPolicy.RECORD_VERSION;
+      case 3 -> 5;
+      default -> 6;
+    };
   }
 
   /** Returns one sentence for each problem that such a plan would have. */
@@ -200,7 +194,8 @@ public record Plan(
       List<PlanKey> keys,
       PlanGuard guard,
       List<Manufacturer> manufacturers,
-      RingBefore before) {
+      RingBefore before,
+      PlanAccess access) {
     List<String> all =
         new ArrayList<>(
             formProblems(
@@ -215,7 +210,8 @@ public record Plan(
                 keys,
                 guard,
                 manufacturers,
-                before));
+                before,
+                access));
     all.addAll(AddressCheck.problems(ring, seats, before));
     return List.copyOf(all);
   }
@@ -244,7 +240,7 @@ public record Plan(
       LookAlikes.problem(names, names).ifPresent(wrong::add);
     }
     Map<String, Attestation> made = new HashMap<>();
-    for (Enrolment card : PlanAccess.of(this).people()) {
+    for (Enrolment card : access.people()) {
       try {
         Members.attest(this, card, made);
       } catch (EvidenceException e) {
@@ -266,8 +262,9 @@ public record Plan(
       List<PlanKey> keys,
       PlanGuard guard,
       List<Manufacturer> manufacturers,
-      RingBefore before) {
-    PlanCheck check = new PlanCheck(seats, agents, before, PlanAccess.in(nonce));
+      RingBefore before,
+      PlanAccess access) {
+    PlanCheck check = new PlanCheck(seats, agents, before, access);
     check.frame(v, ring, nonce, issued, notAfter, lead);
     check.seats();
     check.agents();
@@ -289,8 +286,8 @@ public record Plan(
    */
   public static Plan read(byte[] octets) {
     Plan plan =
-        Json.version("ceremony:plan", octets, PlanAccess.LATEST_PLAN) == VERSION
-            ? Json.read("ceremony:plan", octets, Plan.class)
+        Json.version("ceremony:plan", octets, NEW_RING) == VERSION
+            ? Json.read("ceremony:plan", octets, PlanV1.class).plan()
             : Json.read("ceremony:plan", octets, PlanV2.class).plan();
     if (!Arrays.equals(plan.octets(), octets)) {
       throw new EvidenceException(
@@ -311,12 +308,10 @@ public record Plan(
       throw new EvidenceException(
           "ceremony:plan", "adding keys to an existing ring cannot be rehearsed");
     }
-    PlanAccess real = PlanAccess.of(this);
-    PlanAccess access = PlanAccess.of(real.policy().withManufacturers(List.of()));
     return new Plan(
-        access.versionLike(v),
+        v,
         ring,
-        access.nonce(otherNonce),
+        otherNonce,
         issued,
         notAfter,
         lead,
@@ -324,7 +319,9 @@ public record Plan(
         agents,
         keys.stream().map(PlanKey::asNew).toList(),
         guard,
-        List.of());
+        List.of(),
+        before,
+        PlanAccess.of(access.policy().withManufacturers(List.of())));
   }
 
   /** Returns true if the plan adds keys to an existing ring instead of creating one. */
@@ -334,7 +331,7 @@ public record Plan(
 
   /** Returns the plan's canonical JSON. */
   public byte[] octets() {
-    return Json.write(v == VERSION ? this : PlanV2.of(this));
+    return Json.write(v == VERSION ? PlanV1.of(this) : PlanV2.of(this));
   }
 
   /** The ceremony's id: SHA-256 of {@link #octets()}, in hex. */

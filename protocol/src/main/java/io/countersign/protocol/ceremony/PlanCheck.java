@@ -1,6 +1,5 @@
 package io.countersign.protocol.ceremony;
 
-import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
@@ -70,11 +69,10 @@ final class PlanCheck {
 
   void frame(int v, String ring, String nonce, long issued, long notAfter, String lead) {
     require(
-        v == access.versionLike(v),
-        "version " + v + ", but its content is of version " + access.version());
+        access.equals(PlanAccess.NONE) ? v == Plan.VERSION : v > Plan.VERSION && v <= Plan.NEW_RING,
+        "version " + v + " does not fit its content");
     name("ring", ring);
-    require(
-        NONCE.matcher(PlanAccess.digits(nonce)).matches(), "nonce must be 32 hexadecimal digits");
+    require(NONCE.matcher(nonce).matches(), "nonce must be 32 hexadecimal digits");
     require(
         issued > 0 && issued < notAfter && notAfter <= TIME_MAX,
         "certificates begin at " + issued + " and end at " + notAfter + ": want a later end");
@@ -196,11 +194,11 @@ final class PlanCheck {
   void adminKey(int v, List<PlanKey> keys) {
     require(
         !isNewRing
-            || ChosenVersion.ofPlan(v).isPresent()
+            || Feature.ED25519_ADMIN_KEY.in(Plan.recordVersion(v))
             || keys.stream()
                 .filter(key -> key.name().equals(RingRecord.SWA))
                 .allMatch(PlanKey::hasDealer),
-        "an Ed25519 admin key needs 'version = 4' at the top of the ring file");
+        "a plan of version " + v + " cannot have an Ed25519 admin key");
   }
 
   /** Requires an approver's keys to be distinct, and their device to have a share of each. */
@@ -285,22 +283,19 @@ final class PlanCheck {
    * Checks the imports of a new ring. The plan of further keys does not have the ring's version.
    */
   void imports(int v, List<PlanKey> keys) {
-    int records = ChosenVersion.ofPlan(v).map(ChosenVersion::records).orElse(RingRecord.VERSION);
+    int records = Plan.recordVersion(v);
     require(
         !isNewRing
             || keys.stream()
                 .filter(PlanKey::existed)
                 .allMatch(key -> key.type().isImportableIn(records)),
-        "an imported Ed25519 key needs records of version 6: write version = 5 in the ring file");
+        "a plan of version " + v + " cannot import an Ed25519 key");
   }
 
   void access(int v, List<PlanKey> keys) {
     require(
-        !FileLimits.areIn(access.policy())
-            || ChosenVersion.ofPlan(v)
-                .filter(one -> Feature.KEY_FORMATS.in(one.records()))
-                .isPresent(),
-        "the limit format needs records of version 6: write version = 5 in the ring file");
+        !FileLimits.areIn(access.policy()) || Feature.KEY_FORMATS.in(Plan.recordVersion(v)),
+        "a plan of version " + v + " cannot limit a key to formats");
     if (!access.equals(PlanAccess.NONE)) {
       require(isNewRing, "only the plan of a new ring can have an access policy");
       new PlanAccessCheck(access, agents, keys, problems::add).check(names(Role.REQUESTER));

@@ -1,6 +1,5 @@
 package io.countersign.protocol.ceremony;
 
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -25,7 +24,7 @@ public final class TableMessages {
   /** Returns true if the table's message for a stage needs the administrator's card. */
   public static boolean needsCard(Plan plan, Stage stage) {
     return (stage.kind() == Kind.OPENED || stage.kind() == Kind.ROSTER)
-        && !PlanAccess.of(plan).administrator().isEmpty();
+        && !plan.access().administrator().isEmpty();
   }
 
   /**

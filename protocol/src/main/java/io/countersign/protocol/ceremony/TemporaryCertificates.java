@@ -1,6 +1,5 @@
 package io.countersign.protocol.ceremony;
 
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Enrolment;
@@ -50,7 +49,7 @@ final class TemporaryCertificates {
    */
   private record Issuer(Certificates.Holder holder, boolean isCard) {
     static Issuer of(Plan plan, IdentityPublicKey table) {
-      Optional<Enrolment> card = PlanAccess.of(plan).administratorCard();
+      Optional<Enrolment> card = plan.access().administratorCard();
       Octets key =
           card.map(one -> Octets.ofHex(one.userKey())).orElseGet(() -> Octets.of(table.spki()));
       return new Issuer(
@@ -70,7 +69,7 @@ final class TemporaryCertificates {
           subject,
           isCard ? Certificates.RS256 : Certificates.ES256,
           plan.issued(),
-          PlanAccess.of(plan).temporaryEnd(plan).getEpochSecond());
+          plan.access().temporaryEnd(plan).getEpochSecond());
     }
 
     Octets issue(

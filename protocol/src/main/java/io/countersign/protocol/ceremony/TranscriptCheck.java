@@ -127,7 +127,7 @@ public final class TranscriptCheck {
 
   /** Reports the cards that people brought, and the one that signed the temporary certificates. */
   private static List<String> cards(Plan plan) {
-    PlanAccess access = PlanAccess.of(plan);
+    PlanAccess access = plan.access();
     List<String> sentences = new ArrayList<>();
     for (Enrolment card : access.people()) {
       sentences.add(

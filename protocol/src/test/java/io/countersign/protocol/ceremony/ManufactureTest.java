@@ -3,6 +3,7 @@ package io.countersign.protocol.ceremony;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -96,7 +97,9 @@ class ManufactureTest {
                 Map.of("amber", 2, "birch", 2),
                 false)),
         PlanGuard.NONE,
-        List.of(manufacturers));
+        List.of(manufacturers),
+        RingBefore.NONE,
+        PlanAccess.NONE);
   }
 
   private Plan.Manufacturer acme(String certificate, String... models) {

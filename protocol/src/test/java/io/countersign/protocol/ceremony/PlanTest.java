@@ -3,6 +3,8 @@ package io.countersign.protocol.ceremony;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.ceremony.internal.PlanV1;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -51,7 +53,11 @@ class PlanTest {
                 Map.of("parallel", labels, "serial", labels),
                 devices,
                 quorums,
-                false)));
+                false)),
+        PlanGuard.NONE,
+        List.of(),
+        RingBefore.NONE,
+        PlanAccess.NONE);
   }
 
   @Test
@@ -64,7 +70,7 @@ class PlanTest {
         new String(plan.octets(), StandardCharsets.UTF_8)
             .replace(",", ", ")
             .getBytes(StandardCharsets.UTF_8);
-    assertThat(Json.read("test", pretty, Plan.class)).isEqualTo(plan);
+    assertThat(Json.read("test", pretty, PlanV1.class).plan()).isEqualTo(plan);
     assertThatThrownBy(() -> Plan.read(pretty)).isInstanceOf(EvidenceException.class);
   }
 
@@ -109,7 +115,9 @@ class PlanTest {
         plan.agents(),
         plan.keys().stream().map(key -> key.name().equals(name) ? imported(key) : key).toList(),
         plan.guard(),
-        plan.manufacturers());
+        plan.manufacturers(),
+        RingBefore.NONE,
+        plan.access());
   }
 
   private static PlanKey imported(PlanKey key) {

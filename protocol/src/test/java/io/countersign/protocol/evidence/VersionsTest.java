@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.protocol.ceremony.CeremonyMessage;
-import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.ceremony.internal.PlanV1;
+import io.countersign.protocol.ceremony.internal.PlanV2;
 import io.countersign.protocol.evidence.internal.delegation.Via;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.evidence.internal.form.Versions;
@@ -38,7 +39,8 @@ class VersionsTest {
         Dissent.class,
         KeyRecord.class,
         LineStatement.class,
-        Plan.class,
+        PlanV1.class,
+        PlanV2.class,
         RingRecord.class,
         SatelliteOrder.class,
         SatelliteReceipt.class,

@@ -5,7 +5,6 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.RingBefore;
-import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.ceremony.internal.TrialRules;
 import io.countersign.protocol.engine.Ci;
@@ -82,7 +81,11 @@ final class Fixture {
         LEAD,
         seats,
         agents,
-        List.of(key("swa", "admin", List.of("parallel")), key("main", "document", modes)));
+        List.of(key("swa", "admin", List.of("parallel")), key("main", "document", modes)),
+        PlanGuard.NONE,
+        List.of(),
+        RingBefore.NONE,
+        PlanAccess.NONE);
   }
 
   /** Returns a plan with a party of every role. */
@@ -110,7 +113,9 @@ final class Fixture {
         small.agents(),
         small.keys(),
         new PlanGuard(1, 1, List.of("amber-anna"), 1000, 15_000, 86_400_000),
-        List.of());
+        List.of(),
+        RingBefore.NONE,
+        PlanAccess.NONE);
   }
 
   /** Returns a plan for devices certified by one manufacturer. */
@@ -182,7 +187,8 @@ final class Fixture {
         keys,
         PlanGuard.NONE,
         List.of(),
-        new RingBefore(3, SOFTWARE.hex(), devices, people, List.of("swa", "main")));
+        new RingBefore(3, SOFTWARE.hex(), devices, people, List.of("swa", "main")),
+        PlanAccess.NONE);
   }
 
   private static Plan with(List<PlanKey> keys, Plan.Manufacturer... manufacturers) {
@@ -198,7 +204,9 @@ final class Fixture {
         plan.agents(),
         keys,
         plan.guard(),
-        List.of(manufacturers));
+        List.of(manufacturers),
+        RingBefore.NONE,
+        plan.access());
   }
 
   private static PlanKey key(String name, String purpose, List<String> modes) {
@@ -299,15 +307,19 @@ final class Fixture {
       policy = policy.with(new AccessPolicy.Machine(agent.name(), TrialRules.EVERYTHING, ""));
     }
     return new Plan(
-        ChosenVersion.V5.plan(),
+        Plan.NEW_RING,
         plan.ring(),
-        PlanAccess.of(policy).nonce(plan.nonce()),
+        plan.nonce(),
         plan.issued(),
         plan.notAfter(),
         LEAD,
         seats,
         agents,
-        List.of(ed25519(plan.swa()), main));
+        List.of(ed25519(plan.swa()), main),
+        PlanGuard.NONE,
+        List.of(),
+        RingBefore.NONE,
+        PlanAccess.of(policy));
   }
 
   private static PlanKey ed25519(PlanKey like) {

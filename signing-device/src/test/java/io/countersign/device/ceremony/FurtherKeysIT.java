@@ -11,6 +11,7 @@ import io.countersign.protocol.ceremony.RingBefore;
 import io.countersign.protocol.ceremony.Said;
 import io.countersign.protocol.ceremony.Transcript;
 import io.countersign.protocol.ceremony.TranscriptCheck;
+import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.internal.Vaults;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -227,7 +228,8 @@ class FurtherKeysIT {
                 p.keys(),
                 p.guard(),
                 p.manufacturers(),
-                ring))
+                ring,
+                PlanAccess.NONE))
         .isInstanceOf(EvidenceException.class)
         .hasMessageContaining(words);
   }

@@ -77,7 +77,7 @@ public final class Orders implements AutoCloseable {
       close();
       throw new NotSignedException(
           "this ring has too few auto-approving agents to benchmark: create a trial ring with"
-              + " countersign up --ring NAME");
+              + " countersign up --machines --ring NAME");
     }
   }
 

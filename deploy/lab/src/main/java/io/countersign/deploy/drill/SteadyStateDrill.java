@@ -25,7 +25,7 @@ import java.util.random.RandomGenerator;
  * compilation is not counted as a running cost.
  */
 final class SteadyStateDrill {
-  /** The defaults of {@code countersign up}. */
+  /** The defaults of {@code countersign up --machines}. */
   static final Duration PERIOD = Duration.ofSeconds(1);
 
   static final Duration DISARM_AFTER = Duration.ofSeconds(30);

@@ -19,7 +19,7 @@ import io.countersign.protocol.evidence.PublicRecordEntry;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.Dealer;
 import io.countersign.protocol.thresholdrsa.Dealing;
@@ -128,23 +128,10 @@ final class RingKeys {
             agents,
             keys,
             List.of());
-    byte[] payload =
-        switch (type) {
-          case RSA -> new Configuration(first, AccessPolicy.NONE).firstPayload();
-          case ED25519 ->
-              new Configuration(first, openPolicy(keyNames))
-                  .firstPayload(Feature.ED25519_ADMIN_KEY.version());
-        };
+    AccessPolicy policy = TrialRules.policy(approvers(), List.of(REQUESTER), keyNames);
+    byte[] payload = new Configuration(first, policy).firstPayload(Versions.RECORDS);
     String record = signed(RingRecord.TYPE, payload);
     fixture = new FixtureRing(record, FixtureRing.pinned(record), dealt).with(frost.values());
-  }
-
-  private AccessPolicy openPolicy(List<String> keys) {
-    AccessPolicy policy = AccessPolicy.NONE.with(new AccessPolicy.Requester(REQUESTER, "", keys));
-    for (String machine : approvers()) {
-      policy = policy.with(new AccessPolicy.Machine(machine, TrialRules.EVERYTHING, ""));
-    }
-    return policy;
   }
 
   /** Shares the simulator's key of this name among other devices, and adds it to {@code dealt}. */

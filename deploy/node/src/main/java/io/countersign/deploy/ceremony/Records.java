@@ -9,7 +9,6 @@ import io.countersign.protocol.ceremony.Board;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.TranscriptCheck;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
@@ -68,7 +67,7 @@ public final class Records {
       CertificateFiles.write(folder.resolve("certificates"), made.get().certificates());
       PrivateFiles.replace(folder.resolve("ring.jws"), made.get().record());
       Plan plan = transcript.plan();
-      if (!PlanAccess.of(plan).policy().people().isEmpty()) {
+      if (!plan.access().policy().people().isEmpty()) {
         PrivateFiles.replace(connection(home, plan), connection(plan, made.get()));
       }
     }

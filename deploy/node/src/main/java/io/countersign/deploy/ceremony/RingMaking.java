@@ -35,7 +35,7 @@ public final class RingMaking {
   private final UnaryOperator<String> hosts;
   private final List<AccessPolicy.Person> people;
   private final boolean hasDealer;
-  private final UnaryOperator<Plan> versioned;
+  private final UnaryOperator<Plan> change;
 
   /** Runs one ceremony. */
   @FunctionalInterface
@@ -67,8 +67,8 @@ public final class RingMaking {
       UnaryOperator<String> hosts,
       List<AccessPolicy.Person> people,
       boolean hasDealer,
-      UnaryOperator<Plan> versioned) {
-    this.versioned = versioned;
+      UnaryOperator<Plan> change) {
+    this.change = change;
     this.hasDealer = hasDealer;
     this.people = List.copyOf(people);
     this.home = home;
@@ -79,35 +79,22 @@ public final class RingMaking {
 
   /** Returns a copy that takes each party's host from a function of its name. */
   public RingMaking at(UnaryOperator<String> addresses) {
-    return new RingMaking(home, say, clock, addresses, people, hasDealer, versioned);
+    return new RingMaking(home, say, clock, addresses, people, hasDealer, change);
   }
 
   /** Returns a copy whose rings have these people at every device, in place of machines. */
   public RingMaking approvedBy(List<AccessPolicy.Person> approvers) {
-    return new RingMaking(home, say, clock, hosts, approvers, hasDealer, versioned);
+    return new RingMaking(home, say, clock, hosts, approvers, hasDealer, change);
   }
 
   /** Returns a copy whose rings have an Ed25519 admin key. */
   public RingMaking withoutDealer() {
-    return new RingMaking(home, say, clock, hosts, people, /* hasDealer= */ false, versioned);
+    return new RingMaking(home, say, clock, hosts, people, /* hasDealer= */ false, change);
   }
 
-  /** Returns a copy whose rings start at this record version: 5 or 6. */
-  public RingMaking startingAt(int recordVersion) {
-    return new RingMaking(
-        home,
-        say,
-        clock,
-        hosts,
-        people,
-        hasDealer,
-        plan -> LocalPlan.startingAt(recordVersion, plan));
-  }
-
-  /** Returns a copy that changes each plan, after its record version is set. */
+  /** Returns a copy that changes each plan. */
   public RingMaking changing(UnaryOperator<Plan> change) {
-    return new RingMaking(
-        home, say, clock, hosts, people, hasDealer, plan -> change.apply(versioned.apply(plan)));
+    return new RingMaking(home, say, clock, hosts, people, hasDealer, change);
   }
 
   /**
@@ -127,7 +114,7 @@ public final class RingMaking {
     RingFolder target = RingFolder.of(home, shape.ring());
     try (MakingFolder making = MakingFolder.begin(target, say)) {
       Plan plan =
-          versioned.apply(
+          change.apply(
               hasDealer
                   ? LocalPlan.fresh(shape, main, people, clock.instant(), hosts)
                   : LocalPlan.withoutDealer(shape, main, people, clock.instant(), hosts));

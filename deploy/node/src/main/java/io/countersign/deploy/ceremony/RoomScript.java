@@ -10,6 +10,7 @@ import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.ceremony.internal.PlanSigners;
+import io.countersign.protocol.ceremony.internal.TrialRules;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Purposes;
@@ -42,7 +43,7 @@ public final class RoomScript {
 
   private RoomScript(Plan plan) {
     this.plan = plan;
-    this.access = PlanAccess.of(plan);
+    this.access = plan.access();
     this.hasSites = !Sites.names(plan).isEmpty();
   }
 
@@ -89,13 +90,13 @@ public final class RoomScript {
     return JoinLines.of(plan, plan.id(), table, List.of());
   }
 
-  /** Returns the weaknesses that a plan of version 1 may have, and one of version 2 may not. */
+  /** Returns a warning for each party that could sign alone, and for machines without limits. */
   public static List<String> warnings(Plan plan) {
     List<String> warnings = new ArrayList<>(PlanSigners.alone(plan));
-    if (plan.v() == Plan.VERSION && !plan.addsKeys()) {
+    if (!plan.addsKeys() && TrialRules.approveEverything(plan.access().policy())) {
       warnings.add(
-          "the cards of a version 1 ring file are made on nodes and APPROVE EVERYTHING, including"
-              + " changes to the ring. Version 2 has people and rules: see docs/setup/ceremony.md");
+          "this ring's cards are made on nodes and APPROVE EVERYTHING, including"
+              + " changes to the ring. For people and rules, see docs/setup/ceremony.md");
     }
     return warnings.stream().map("warning: "::concat).toList();
   }
@@ -273,7 +274,7 @@ public final class RoomScript {
     int installed = step;
     step("AUDITORS take the transcript from the table and run, offline:");
     more("countersign ring ceremony verify TRANSCRIPT");
-    if (plan.v() == Plan.VERSION) {
+    if (TrialRules.approveEverything(access.policy())) {
       step(
           "EACH APPROVER who decides in person removes their card and PIN, keys/AGENT.p12 and"
               + " keys/AGENT.pin,");

@@ -22,7 +22,7 @@ import java.util.Map;
  */
 record StandIns(Plan plan, Map<String, Card> cards) {
   static StandIns of(Plan real) {
-    AccessPolicy policy = PlanAccess.of(real).policy();
+    AccessPolicy policy = real.access().policy();
     if (policy.people().isEmpty()) {
       return new StandIns(real, Map.of());
     }
@@ -38,7 +38,7 @@ record StandIns(Plan plan, Map<String, Card> cards) {
                   person.agentClass(),
                   enrolment(card, real.issued())));
     }
-    return new StandIns(PlanAccess.of(policy).replaceIn(real), cards);
+    return new StandIns(real.with(PlanAccess.of(policy)), cards);
   }
 
   private static String enrolment(Card card, long created) {

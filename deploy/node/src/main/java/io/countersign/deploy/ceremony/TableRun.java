@@ -12,7 +12,6 @@ import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.RosterView;
 import io.countersign.protocol.ceremony.TranscriptCheck;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
@@ -282,7 +281,7 @@ public final class TableRun implements AutoCloseable {
 
   /** Returns true if the card never opened the ceremony, so that no party has sent anything. */
   private static boolean isUnopened(CeremonyFolder folder, Plan plan) throws IOException {
-    return !PlanAccess.of(plan).administrator().isEmpty() && messages(folder).isEmpty();
+    return !plan.access().administrator().isEmpty() && messages(folder).isEmpty();
   }
 
   /** Returns true if the plan has sites, and none of them takes part from this directory. */
@@ -310,7 +309,7 @@ public final class TableRun implements AutoCloseable {
 
   /** Returns true if the plan names an administrator's card that has yet to sign here. */
   public static boolean needsCard(Plan plan, CeremonyFolder folder) throws IOException {
-    if (PlanAccess.of(plan).administrator().isEmpty()) {
+    if (plan.access().administrator().isEmpty()) {
       return false;
     }
     if (Files.notExists(folder.transcript()) || !folder.known().equals(Optional.of(plan))) {

@@ -379,7 +379,7 @@ final class AccessFields {
         .collect(Collectors.toSet());
   }
 
-  private static AccessPolicy.Manufacturer manufacturer(Plan.Manufacturer one) {
+  static AccessPolicy.Manufacturer manufacturer(Plan.Manufacturer one) {
     return new AccessPolicy.Manufacturer(
         one.name(), one.certificate(), models(one.cards()), models(one.devices()));
   }

@@ -9,6 +9,7 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.RingBefore;
+import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.ceremony.internal.PlanSigners;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
@@ -116,7 +117,8 @@ public final class FurtherKeysReader {
               keys,
               none,
               List.of(),
-              before)
+              before,
+              PlanAccess.NONE)
           .forEach(problems::add);
     }
     ConfigException.throwIfAny(heading, problems);
@@ -133,7 +135,8 @@ public final class FurtherKeysReader {
             keys,
             none,
             List.of(),
-            before);
+            before,
+            PlanAccess.NONE);
     if (Feature.POLICY.in(ring.formatVersion())) {
       PlanSigners.alone(plan).forEach(problems::add);
       ConfigException.throwIfAny(heading, problems);

@@ -1,7 +1,6 @@
 package io.countersign.deploy.config;
 
 import com.typesafe.config.Config;
-import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
 import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.deploy.config.internal.Hocon;
 import io.countersign.deploy.config.internal.HoconFields;
@@ -12,8 +11,8 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.RingBefore;
-import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.ceremony.internal.TrialRules;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
@@ -35,11 +34,13 @@ import java.util.Optional;
  * format and its defaults are in {@code docs/setup/ceremony.md}.
  */
 public final class RingFileReader {
-  /** Version 2 of the file has an access policy, and allows a list of purposes. */
-  private static final int LATEST_VERSION = ChosenVersion.LATEST.ringFile();
+  /**
+   * The version that {@code ring init} writes. Every version makes a ring with the newest records.
+   */
+  public static final int LATEST_VERSION = 5;
 
-  /** The version from which the ring starts at version 5 of records, or later. */
-  private static final int STARTS_UPGRADED = ChosenVersion.V5.ringFile();
+  /** The version from which a file with sites links its requester to the first person. */
+  private static final int LINKS_OPERATOR = 4;
 
   /** The version from which a device has a separate message server unless it says otherwise. */
   private static final int SPLIT_BY_DEFAULT = 3;
@@ -115,33 +116,24 @@ public final class RingFileReader {
     List<Plan.Agent> entitled = policy.limited(keyFields.entitled(agents, keys), keys);
     PlanAccess access =
         hasPolicy
-            ? policy.access(entitled, keys, makers, hasSites && version >= STARTS_UPGRADED)
-            : PlanAccess.NONE;
+            ? policy.access(entitled, keys, makers, hasSites && version >= LINKS_OPERATOR)
+            : withoutRules(entitled, keys, makers);
     if (setup.isPresent()) {
-      if (!hasSites || version < RecommendedRing.VERSION.ringFile()) {
-        problems.add(
-            "setup needs sites, and 'version = "
-                + RecommendedRing.VERSION.ringFile()
-                + "' at the top of the file");
+      if (!hasSites) {
+        problems.add("setup needs sites: list them, or remove the block");
       } else if (problems.isEmpty()) {
         setup.get().check(access.policy(), seats.stream().map(Plan.Seat::name).toList(), problems);
       }
       access = access.asRecommended();
     }
-    int planVersion =
-        ChosenVersion.ofRingFile(version)
-            .map(ChosenVersion::plan)
-            .map(access::versionLike)
-            .orElseGet(access::version);
-    String whole = access.nonce(nonce);
     long from = issued.getEpochSecond();
     long to = from + validity.toSeconds();
     if (problems.isEmpty()) {
       // Skipped after parse errors, whose placeholder values would cause spurious problems.
       Plan.problems(
-              planVersion,
+              Plan.NEW_RING,
               ring,
-              whole,
+              nonce,
               from,
               to,
               lead,
@@ -150,15 +142,45 @@ public final class RingFileReader {
               keys,
               guard,
               makers,
-              RingBefore.NONE)
+              RingBefore.NONE,
+              access)
           .forEach(problems::add);
     }
     ConfigException.throwIfAny(heading, problems);
     Plan plan =
-        new Plan(planVersion, ring, whole, from, to, lead, seats, entitled, keys, guard, makers);
+        new Plan(
+            Plan.NEW_RING,
+            ring,
+            nonce,
+            from,
+            to,
+            lead,
+            seats,
+            entitled,
+            keys,
+            guard,
+            makers,
+            RingBefore.NONE,
+            access);
     plan.obstacles().forEach(problems::add);
     ConfigException.throwIfAny(heading, problems);
     return plan;
+  }
+
+  /**
+   * Spells out what a file of version 1 means: its machines approve all that any requester asks.
+   */
+  private PlanAccess withoutRules(
+      List<Plan.Agent> machines, List<PlanKey> keys, List<Plan.Manufacturer> makers) {
+    return PlanAccess.of(
+        TrialRules.policy(
+                machines.stream().map(Plan.Agent::name).toList(),
+                seats.stream()
+                    .filter(seat -> seat.kind() == Role.REQUESTER)
+                    .map(Plan.Seat::name)
+                    .toList(),
+                keys.stream().map(PlanKey::name).toList())
+            .withManufacturers(makers.stream().map(AccessFields::manufacturer).toList()));
   }
 
   /** Adds the sites' nodes, and returns the file with the defaults that sites bring. */
@@ -176,7 +198,7 @@ public final class RingFileReader {
       seats.addAll(site.seats());
       devices.add(site.name());
     }
-    return SiteFields.withDefaults(file, sites, version >= STARTS_UPGRADED);
+    return SiteFields.withDefaults(file, sites, version >= LINKS_OPERATOR);
   }
 
   /** Reads an approved manufacturer of devices or cards, with its certificate. */

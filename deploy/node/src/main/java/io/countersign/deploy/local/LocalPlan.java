@@ -4,14 +4,13 @@ import io.countersign.deploy.local.internal.Ports;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
-import io.countersign.protocol.ceremony.internal.ChosenVersion;
+import io.countersign.protocol.ceremony.RingBefore;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.ceremony.internal.TrialRules;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.SigningMode;
@@ -133,32 +132,6 @@ public final class LocalPlan {
     return of(shape, Main.ED25519, main, people, now, hosts);
   }
 
-  /**
-   * Returns a copy of a local ring's plan, whose ring starts at the given record version.
-   *
-   * @throws IllegalArgumentException unless the version is 5 or 6
-   */
-  public static Plan startingAt(int recordVersion, Plan plan) {
-    ChosenVersion chosen =
-        ChosenVersion.ofRecords(recordVersion)
-            .orElseThrow(() ->
-                new IllegalArgumentException(
-                    "no ring can start at record version " + recordVersion));
-    PlanAccess access = access(PlanAccess.of(plan).policy().people(), plan.keys(), plan.agents());
-    return new Plan(
-        chosen.plan(),
-        plan.ring(),
-        access.nonce(plan.nonce()),
-        plan.issued(),
-        plan.notAfter(),
-        plan.lead(),
-        plan.seats(),
-        plan.agents(),
-        plan.keys(),
-        plan.guard(),
-        plan.manufacturers());
-  }
-
   private static Plan of(
       RingPlan shape,
       Main admin,
@@ -215,13 +188,10 @@ public final class LocalPlan {
     shape.guarding().names().forEach(source -> seat(source, Role.HEARTBEAT, false));
     shape.guarding().satelliteNames().forEach(one -> seat(one, Role.SATELLITE, false));
     List<PlanKey> keys = keys();
-    Optional<ChosenVersion> needed = neededVersion();
-    PlanAccess access =
-        people.isEmpty() && needed.isEmpty() ? PlanAccess.NONE : access(people, keys, agents);
     return new Plan(
-        needed.map(ChosenVersion::plan).orElseGet(access::version),
+        Plan.NEW_RING,
         shape.ring(),
-        access.nonce(nonce),
+        nonce,
         issued,
         issued + VALIDITY.toSeconds(),
         devices.get(0),
@@ -229,36 +199,23 @@ public final class LocalPlan {
         Plan.ofOneOwner(agents, keys),
         keys,
         guard(),
-        List.of());
+        List.of(),
+        RingBefore.NONE,
+        PlanAccess.of(policy(keys, agents)));
   }
 
-  /** Returns the record version that the keys demand, if any. */
-  private Optional<ChosenVersion> neededVersion() {
-    if (main.filter(
-            key -> key.type() == KeyType.ED25519 && !key.existing().equals(PlanKey.Existing.NONE))
-        .isPresent()) {
-      return ChosenVersion.ofRecords(Feature.ED25519_IMPORT.version());
-    }
-    return admin.type().hasDealer() ? Optional.empty() : Optional.of(ChosenVersion.DEFAULT);
-  }
-
-  private static PlanAccess access(
-      List<AccessPolicy.Person> people, List<PlanKey> keys, List<Plan.Agent> agents) {
+  private AccessPolicy policy(List<PlanKey> keys, List<Plan.Agent> agents) {
     List<String> names = keys.stream().map(PlanKey::name).toList();
+    if (people.isEmpty()) {
+      return TrialRules.policy(
+          agents.stream().map(Plan.Agent::name).toList(), List.of(Names.REQUESTER), names);
+    }
     AccessPolicy policy =
         AccessPolicy.NONE.with(new AccessPolicy.Requester(Names.REQUESTER, "", names));
-    if (people.isEmpty()) {
-      // From version 5, record 0 has a policy, in which every machine has rules.
-      for (Plan.Agent agent : agents) {
-        policy = policy.with(new AccessPolicy.Machine(agent.name(), TrialRules.WITH_GRANTS, ""));
-      }
-      return PlanAccess.of(policy);
-    }
     for (AccessPolicy.Person person : people) {
       policy = policy.with(person);
     }
-    return PlanAccess.of(
-        policy.custody(custody -> custody.withUnlock(RingRecord.SWA, Custody.Storage.REQUEST)));
+    return policy.custody(custody -> custody.withUnlock(RingRecord.SWA, Custody.Storage.REQUEST));
   }
 
   private List<String> operators() {

@@ -15,7 +15,6 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.Said;
 import io.countersign.protocol.ceremony.TableMessages;
 import io.countersign.protocol.ceremony.TranscriptCheck;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
@@ -116,7 +115,7 @@ class PeopleCeremonyIT {
     Outcome made = report.outcome().orElseThrow();
     Ring ring = Ring.pinned(made.record(), made.pin());
     assertThat(ring.formatVersion()).isEqualTo(3);
-    assertThat(ring.policy()).isEqualTo(PlanAccess.of(plan).policy());
+    assertThat(ring.policy()).isEqualTo(plan.access().policy());
     assertThat(report.proven())
         .anyMatch(line -> line.contains("the card of the temporary administrator eve"));
     assertThat(TableRun.needsCard(plan, ceremony)).isFalse();

@@ -36,7 +36,7 @@ class PeopleRingFileTest {
   }
 
   @Test
-  void aVersionOneFileGivesThePlanThatTheReleaseWrote() throws IOException {
+  void aVersionOneFileGivesACurrentRingWhoseMachinesHaveRules() throws IOException {
     // The release's default for digest-only was false.
     String text =
         Files.readString(ExampleRing.file())
@@ -47,7 +47,27 @@ class PeopleRingFileTest {
             "0123122afe7cb39d7c3495d6f6d49e14",
             Instant.ofEpochSecond(1798256870L));
 
-    assertThat(plan.id())
+    assertThat(plan.v()).isEqualTo(Plan.NEW_RING);
+    assertThat(plan.access().policy().machines())
+        .map(AccessPolicy.Machine::name)
+        .containsExactlyElementsOf(plan.distinctAgents().stream().map(Plan.Agent::name).toList());
+    // Apart from those rules, it is the plan that release 0.1.0 wrote.
+    assertThat(
+            new Plan(
+                    Plan.VERSION,
+                    plan.ring(),
+                    plan.nonce(),
+                    plan.issued(),
+                    plan.notAfter(),
+                    plan.lead(),
+                    plan.seats(),
+                    plan.agents(),
+                    plan.keys(),
+                    plan.guard(),
+                    plan.manufacturers(),
+                    plan.before(),
+                    PlanAccess.NONE)
+                .id())
         .isEqualTo("41ddb1f247c50ac03899874afd9c0e920223ea787fbe83b641ced55d33859b13");
     assertThat(RoomScript.warnings(plan)).singleElement().asString().contains("APPROVE EVERYTHING");
   }
@@ -64,7 +84,7 @@ class PeopleRingFileTest {
             new Plan.Agent("ada", "basalt", "", List.of("swa", "main")),
             new Plan.Agent("di", "basalt", "", List.of("main")),
             new Plan.Agent("ci", "amber", "office", List.of("main")));
-    assertThat(PlanAccess.of(plan).policy().keys())
+    assertThat(plan.access().policy().keys())
         .containsExactly(
             new AccessPolicy.Key("swa", Map.of(), false, false, false, false),
             new AccessPolicy.Key("main", Map.of(), false, true, false, true));
@@ -100,7 +120,7 @@ class PeopleRingFileTest {
                 "limits { format = sshsig, compare = always, permit = [ \"namespace:git\" ] }");
     Plan plan = Plan.read(RingOfPeople.plan(folder, text).octets());
 
-    assertThat(PlanAccess.of(plan).policy().limits())
+    assertThat(plan.access().policy().limits())
         .containsExactly(TestLimits.limits("format=sshsig compare=always +namespace:git"));
   }
 
@@ -112,7 +132,7 @@ class PeopleRingFileTest {
             "purpose = x509, limits { permit = [ \"DNS:Example.com.\" ], max-lifetime = 1 hour,"
                 + " max-path-length = no-ca }");
 
-    assertThat(PlanAccess.of(Plan.read(plan.octets())).policy().limits())
+    assertThat(Plan.read(plan.octets()).access().policy().limits())
         .containsExactly(
             new AccessPolicy.Limits(
                 "main",
@@ -142,7 +162,7 @@ class PeopleRingFileTest {
     assertThat(script)
         .contains("2 people (", "ada, temporary administrator for", "join --plan " + plan.id())
         .doesNotContain("warning");
-    assertThat(PlanAccess.of(plan).people())
+    assertThat(plan.access().people())
         .hasSize(4)
         .allSatisfy(card ->
             assertThat(script)
@@ -175,7 +195,6 @@ class PeopleRingFileTest {
           basalt, quorum = 2     | basalt, quorum = 4        | only 3 people approve for swa
           purpose = admin        | purpose = admin, veto = true | takes no veto
           veto = true            | limits { max-lifetime = 9d } | both limits and the purpose document
-          veto = true            | limits { format = cms }   | write version = 5
           purpose = document     | purpose = x509, limits { max-lifetime = 9 } | with its unit
           purpose = document     | purpose = x509, limits { permit = [ a.org ] } | not a name rule
           purpose = document     | purpose = x509, limits { permit = [] } | permit is empty
@@ -188,7 +207,7 @@ class PeopleRingFileTest {
   }
 
   @Test
-  void aNodeThatCouldSignAloneIsRefusedInVersionTwoAndNamedInVersionOne() throws IOException {
+  void aNodeThatCouldSignAloneIsRefusedInEveryVersion() throws IOException {
     String ring =
         """
         ring = small, lead = amber, requesters = [ operator ]
@@ -199,10 +218,10 @@ class PeopleRingFileTest {
         """;
     String second = "version = 2, machines = [ { name = office, approve-everything = true } ]\n";
 
-    assertThat(RoomScript.warnings(RingOfPeople.plan(folder, "version = 1\n" + ring)))
-        .anyMatch(line -> line.contains("one alone could sign"));
-    assertThatThrownBy(() -> RingOfPeople.plan(folder, second + ring))
-        .hasMessageContainingAll("key swa: one alone could sign", "office");
+    for (String head : List.of("version = 1\n", second)) {
+      assertThatThrownBy(() -> RingOfPeople.plan(folder, head + ring))
+          .hasMessageContainingAll("key swa: one alone could sign", "office");
+    }
   }
 
   @Test
@@ -237,8 +256,8 @@ class PeopleRingFileTest {
             () -> RingOfPeople.plan(folder, RingOfPeople.TEXT + makers.formatted("cards")))
         .hasMessageContainingAll("ada shows 0 certificates", "di shows 0 certificates");
     assertThat(
-            PlanAccess.of(
-                    RingOfPeople.plan(folder, RingOfPeople.TEXT + makers.formatted("devices")))
+            RingOfPeople.plan(folder, RingOfPeople.TEXT + makers.formatted("devices"))
+                .access()
                 .policy()
                 .manufacturers())
         .singleElement()

@@ -12,7 +12,6 @@ import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.device.ceremony.SeatWorker;
 import io.countersign.protocol.ceremony.CeremonyException;
-import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.TranscriptCheck;
 import io.countersign.protocol.engine.Ci;
@@ -173,21 +172,6 @@ class RingMakingIT {
           .map(RingTrial.Signed::key)
           .contains("main");
     }
-  }
-
-  @Test
-  void noRingOfVersion5IsPlannedWithAnImportedEd25519Key() throws Exception {
-    LocalPlan.Main main =
-        new LocalPlan.Main(
-            256, List.of(SigningMode.PARALLEL), new PlanKey.Existing("/own.key", ""));
-    Plan plan =
-        LocalPlan.fresh(
-            new RingPlan("own", 2048, BOTH),
-            Optional.of(main),
-            Clock.systemUTC().instant(),
-            LocalPlan.LOOPBACK);
-    assertThatThrownBy(() -> LocalPlan.startingAt(5, plan))
-        .hasMessageContaining("needs records of version 6");
   }
 
   private RingFolder imports(int bits, SigningMode mode) throws Exception {

@@ -71,7 +71,7 @@ class SitesRingFileTest {
     assertThat(plan.guard().need()).isEqualTo(2);
     assertThat(plan.guard().disarmAfterMillis()).isEqualTo(60_000);
     assertThat(plan.guard().eraseAfterMillis()).isEqualTo(HeartbeatPolicy.NEVER.toMillis());
-    PlanAccess access = PlanAccess.of(plan);
+    PlanAccess access = plan.access();
     assertThat(access.administratorCard().orElseThrow().name()).isEqualTo("ada");
     assertThat(access.policy().requester("operator").orElseThrow().person()).isEmpty();
   }
@@ -111,7 +111,7 @@ class SitesRingFileTest {
                 """);
 
     assertThat(plan.lead()).isEqualTo("ams");
-    assertThat(PlanAccess.of(plan).temporarySeconds()).isEqualTo(7200);
+    assertThat(plan.access().temporarySeconds()).isEqualTo(7200);
     assertThat(Sites.elsewhere(plan))
         .map(Plan.Seat::name)
         .containsExactly("vault", "hub", "ci", "extra");
@@ -191,10 +191,10 @@ class SitesRingFileTest {
   void version4LinksTheOperatorToTheFirstPerson() throws IOException {
     Plan plan = plan(TEXT.replace("version = 3", "version = 4"));
 
-    assertThat(PlanAccess.of(plan).policy().requester("operator").orElseThrow().person())
+    assertThat(plan.access().policy().requester("operator").orElseThrow().person())
         .isEqualTo("ada");
-    assertThat(PlanAccess.of(plan).policy().selfApproval("swa")).isFalse();
-    assertThat(PlanAccess.of(plan(TEXT)).policy().selfApproval("swa")).isTrue();
+    assertThat(plan.access().policy().selfApproval("swa")).isFalse();
+    assertThat(plan(TEXT).access().policy().selfApproval("swa")).isTrue();
   }
 
   @Test

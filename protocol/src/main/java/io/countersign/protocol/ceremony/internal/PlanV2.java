@@ -8,10 +8,10 @@ import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import java.util.List;
 
 /**
- * The JSON form of a plan of version 2 or 3: the fields of a {@link Plan}, and its {@link
- * PlanAccess}.
+ * The JSON form of a plan of version 2 or later. These differ only in the version of the ring's
+ * record 0.
  */
-@ReadsUpTo(PlanAccess.LATEST_PLAN)
+@ReadsUpTo(Plan.NEW_RING)
 public record PlanV2(
     int v,
     String ring,
@@ -31,7 +31,7 @@ public record PlanV2(
     return new PlanV2(
         plan.v(),
         plan.ring(),
-        PlanAccess.digits(plan.nonce()),
+        plan.nonce(),
         plan.issued(),
         plan.notAfter(),
         plan.lead(),
@@ -41,7 +41,7 @@ public record PlanV2(
         plan.guard(),
         plan.manufacturers(),
         plan.before(),
-        PlanAccess.of(plan));
+        plan.access());
   }
 
   /**
@@ -53,7 +53,7 @@ public record PlanV2(
     return new Plan(
         v,
         ring,
-        access.nonce(nonce),
+        nonce,
         issued,
         notAfter,
         lead,
@@ -62,6 +62,7 @@ public record PlanV2(
         keys,
         guard,
         manufacturers,
-        before);
+        before,
+        access);
   }
 }

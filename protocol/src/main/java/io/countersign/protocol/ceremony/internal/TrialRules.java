@@ -1,5 +1,6 @@
 package io.countersign.protocol.ceremony.internal;
 
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingRecord;
@@ -29,4 +30,25 @@ public final class TrialRules {
           .toList();
 
   private TrialRules() {}
+
+  /**
+   * Returns a policy in which these machines approve everything, and each requester has all keys.
+   */
+  public static AccessPolicy policy(
+      List<String> machines, List<String> requesters, List<String> keys) {
+    AccessPolicy policy = AccessPolicy.NONE;
+    for (String requester : requesters) {
+      policy = policy.with(new AccessPolicy.Requester(requester, "", keys));
+    }
+    for (String machine : machines) {
+      policy = policy.with(new AccessPolicy.Machine(machine, WITH_GRANTS, ""));
+    }
+    return policy;
+  }
+
+  /** Returns true if a policy has no people, and no rules restrict its machines. */
+  public static boolean approveEverything(AccessPolicy policy) {
+    return policy.people().isEmpty()
+        && policy.machines().stream().allMatch(one -> one.rules().containsAll(EVERYTHING));
+  }
 }

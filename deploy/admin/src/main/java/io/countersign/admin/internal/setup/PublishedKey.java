@@ -9,7 +9,6 @@ import io.countersign.deploy.ceremony.internal.KeyCheck;
 import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -78,7 +77,7 @@ public record PublishedKey(Path file, Octets content) {
   public KeyCheck check(Plan plan, SetupBlock setup) {
     List<String> imported =
         setup.groups().stream()
-            .flatMap(group -> SetupBlock.keyOf(group, PlanAccess.of(plan).policy()).stream())
+            .flatMap(group -> SetupBlock.keyOf(group, plan.access().policy()).stream())
             .filter(name -> plan.key(name).existed())
             .toList();
     return (name, key) ->

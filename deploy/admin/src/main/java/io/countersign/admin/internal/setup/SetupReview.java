@@ -7,7 +7,6 @@ import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.Name;
@@ -58,7 +57,7 @@ public record SetupReview(Plan plan, SetupBlock setup) {
   }
 
   private AccessPolicy policy() {
-    return PlanAccess.of(plan).policy();
+    return plan.access().policy();
   }
 
   private PlanKey key(FormatGroup group) {
@@ -74,6 +73,7 @@ public record SetupReview(Plan plan, SetupBlock setup) {
               .formatted(key.name(), KeyType.describe(key.bits()), use(key), origin(key)));
     }
     lines.addAll(backups());
+    lines.addAll(locks());
     setup
         .ci()
         .ifPresent(ci -> {
@@ -109,6 +109,25 @@ public record SetupReview(Plan plan, SetupBlock setup) {
     return key.hasDealer()
         ? "dealt by " + plan.leadOf(key) + ", which knows it whole for a moment"
         : "no dealer";
+  }
+
+  /** Says which keys the cards lock, and which losses then end them. */
+  private List<String> locks() {
+    List<PlanKey> locked =
+        plan.keys().stream().filter(key -> policy().custody().isLocked(key.name())).toList();
+    if (locked.isEmpty()) {
+      return List.of();
+    }
+    return List.of(
+        "LOCKS",
+        "  approvers' cards lock %s, so copies of disks and backups are no key"
+            .formatted(locked.stream().map(PlanKey::name).collect(Collectors.joining(", "))),
+        "  if fewer than %d of the cards remain, THESE KEYS ARE LOST, despite backups. So replace a lost card at once"
+            .formatted(
+                locked.stream()
+                    .flatMap(key -> key.quorums().values().stream())
+                    .max(Integer::compare)
+                    .orElseThrow()));
   }
 
   private List<String> backups() {

@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
  */
 public final class TrialRing {
   private static final List<String> UP = List.of("up", "--wait", "600");
+  private static final String MACHINES = "--machines";
   private static final String PUBLIC_KEY = "main.pem";
   private static final String ED25519_KEY = "ed";
   private static final double KIBI = 1024;
@@ -51,9 +52,15 @@ public final class TrialRing {
     return folder;
   }
 
-  /** Creates the ring with the given options, and does not start it. */
+  /**
+   * Creates a ring of machines with the given options, and does not start it. A build that lacks
+   * the option for machines has them by default.
+   */
   void create(List<String> options) throws IOException, InterruptedException {
     List<String> create = new ArrayList<>(List.of("ring", "create"));
+    if (run(List.of("ring", "create", "--help")).output().contains(MACHINES)) {
+      create.add(MACHINES);
+    }
     create.addAll(options);
     run(create);
   }

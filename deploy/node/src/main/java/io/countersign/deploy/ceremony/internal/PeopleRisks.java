@@ -1,8 +1,6 @@
 package io.countersign.deploy.ceremony.internal;
 
 import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.ceremony.internal.ChosenVersion;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import java.util.ArrayList;
@@ -20,7 +18,7 @@ public final class PeopleRisks {
   public static List<String> lines(Plan plan) {
     List<String> people = plan.agents().stream().map(Plan.Agent::name).distinct().toList();
     int left = people.size() - 1;
-    boolean selfApproval = PlanAccess.of(plan).policy().selfApproval(RingRecord.SWA);
+    boolean selfApproval = plan.access().policy().selfApproval(RingRecord.SWA);
     int needed = selfApproval ? QUORUM : QUORUM + 1;
     List<String> lines = new ArrayList<>();
     lines.add("IF THE CARD, PIN OR MACHINE OF %s IS LOST".formatted(String.join(" OR ", people)));
@@ -34,7 +32,7 @@ public final class PeopleRisks {
                     ? "THE RING ENDS"
                     : "the others approve a new one. %d lost at once END THE RING"
                         .formatted(people.size() - needed + 1)));
-    PlanAccess.of(plan).policy().requesters().stream()
+    plan.access().policy().requesters().stream()
         .filter(requester -> !requester.person().isEmpty() && left == QUORUM)
         .forEach(requester ->
             lines.add(
@@ -43,13 +41,11 @@ public final class PeopleRisks {
     for (Plan.Seat requester : plan.seats(Role.REQUESTER)) {
       lines.add("IF THE MACHINE OF THE REQUESTER %s IS LOST".formatted(requester.name()));
       lines.add(
-          plan.v() >= ChosenVersion.V5.plan()
-              ? "  nothing is signed until one of the people runs, and %d approve: countersign node replace %s --local --card CARD --connection %s.connection"
-                  .formatted(QUORUM, requester.name(), plan.ring())
-              : "  THE RING ENDS, unless that requester has a backup, or 'countersign ring upgrade' was run");
+          "  nothing is signed until one of the people runs, and %d approve: countersign node replace %s --local --card CARD --connection %s.connection"
+              .formatted(QUORUM, requester.name(), plan.ring()));
     }
     lines.addAll(theft(plan, people.size(), selfApproval));
-    if (selfApproval && plan.v() >= ChosenVersion.V5.plan()) {
+    if (selfApproval) {
       lines.add(
           "warning: with only %d people, each counts for their own %s. With four, nobody does"
               .formatted(
@@ -63,7 +59,7 @@ public final class PeopleRisks {
 
   private static List<String> theft(Plan plan, int people, boolean selfApproval) {
     boolean unlinked =
-        PlanAccess.of(plan).policy().requesters().stream().anyMatch(one -> one.person().isEmpty());
+        plan.access().policy().requesters().stream().anyMatch(one -> one.person().isEmpty());
     int left = people - 2;
     int needed = selfApproval || unlinked ? QUORUM : QUORUM + 1;
     String outcome;
@@ -75,8 +71,7 @@ public final class PeopleRisks {
     } else if (left == 0) {
       outcome = "it can NEVER be revoked. Enrol more people";
     } else {
-      outcome =
-          "its revocation can have to wait for that person, and with record version 6 it can KEEP THE RING PAUSED";
+      outcome = "its revocation can have to wait for that person, and it can KEEP THE RING PAUSED";
     }
     List<String> lines = new ArrayList<>();
     lines.add("IF ONE CARD IS STOLEN WHILE ANOTHER PERSON IS AWAY");

@@ -3,7 +3,6 @@ package io.countersign.deploy.ceremony.internal;
 import io.countersign.deploy.config.internal.Sites;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.text.Plural;
@@ -100,7 +99,7 @@ public record SiteRisks(Plan plan) {
     return "the thief has 1 of the %d shares that it takes to sign%s"
         .formatted(
             key.threshold(),
-            PlanAccess.of(plan).policy().custody().isLocked(key.name())
+            plan.access().policy().custody().isLocked(key.name())
                 ? ", locked by people's cards"
                 : "; replace the device before another is stolen");
   }

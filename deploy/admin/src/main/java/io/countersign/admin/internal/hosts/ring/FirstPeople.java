@@ -20,16 +20,12 @@ import java.util.Optional;
  * The people who approve in a new local ring.
  *
  * @param getsTrialCards true if three trial cards are created for them
- * @param files their enrolment files otherwise; absent for a ring whose machines approve
+ * @param files their enrolment files, if the user has asked for people
  */
 public record FirstPeople(boolean getsTrialCards, Optional<List<Path>> files) {
-  private boolean areWanted() {
-    return getsTrialCards || files.isPresent();
-  }
-
   /** Returns the people of a new ring, after creating any trial cards. */
   List<AccessPolicy.Person> people(RingHome here) throws IOException {
-    if (!areWanted()) {
+    if (!getsTrialCards && files.isEmpty()) {
       return List.of();
     }
     List<Path> paths =
@@ -57,7 +53,7 @@ public record FirstPeople(boolean getsTrialCards, Optional<List<Path>> files) {
 
   /** Refuses people for an existing ring without people, whose machines would still approve. */
   void refuseFor(RingFolder folder) throws IOException {
-    if (!areWanted()) {
+    if (files.isEmpty()) {
       return;
     }
     try (Session session = Session.open(folder)) {

@@ -11,8 +11,7 @@ import io.countersign.deploy.keyfile.internal.OpenPgpIdentity;
 import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
-import io.countersign.protocol.ceremony.internal.ChosenVersion;
-import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.internal.ed25519.Sodium;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -27,9 +26,9 @@ import java.util.function.Supplier;
  * The creation of a local ring.
  *
  * @param shape asked only if the ring is created, so that it cannot fail an existing ring
- * @param noDealer true to make both keys Ed25519
- * @param version empty for the oldest record version that fits
- * @param recommended the keys of the recommended ring, in place of one document key
+ * @param noDealer true if no machine may ever hold a whole key
+ * @param recommended the keys that people approve; empty for a ring of machines, which has one key
+ *     for any document
  * @param stages hears the title of each stage
  * @param details hears the steps within one
  */
@@ -39,7 +38,6 @@ public record RingCreation(
     DatabaseSettings database,
     KeyImport existing,
     boolean noDealer,
-    Optional<ChosenVersion> version,
     FirstPeople people,
     Optional<ReleaseKeys> recommended,
     Listener stages,
@@ -52,36 +50,29 @@ public record RingCreation(
    */
   public void run() throws IOException, InterruptedException {
     RingPlan plan = shape.get();
+    boolean hasEd25519Admin = noDealer || recommended.isPresent();
     try {
+      if (hasEd25519Admin && !Sodium.isUsable()) {
+        throw new AdminException(Reason.LOCAL, Sodium.MISSING);
+      }
+      if (noDealer && existing.isAsked()) {
+        throw new AdminException(
+            Reason.LOCAL,
+            "an imported key has a dealer: leave out --no-dealer, or the --import options");
+      }
       List<OpenPgpIdentity> identities = new ArrayList<>();
       LocalPlan.Main main =
-          noDealer && !(recommended.isPresent() && existing.isAsked())
-              ? mainWithoutDealer()
-              : existing.main(plan, identities::add);
-      if (existing.isAsked()
-          && version
-              .filter(one -> !KeyType.ofBits(main.bits()).isImportableIn(one.records()))
-              .isPresent()) {
-        throw new AdminException(Reason.LOCAL, "an imported Ed25519 key needs --record-version 6");
-      }
+          noDealer ? LocalPlan.Main.ED25519 : existing.main(plan, identities::add);
+      Optional<ReleaseKeys> keys = recommended.map(chosen -> withImport(chosen, main, identities));
       identities.forEach(one -> one.remarks(Instant.now()).forEach(here.listener()::progress));
       stages.progress("creating ring " + here.ring() + " and generating its keys");
       RingMaking making =
           new RingMaking(here.home(), details::progress, Clock.systemUTC())
               .approvedBy(people.people(here));
-      if (version.isPresent()) {
-        making = making.startingAt(version.get().records());
+      if (keys.isPresent()) {
+        making = making.changing(keys.get()::replaceIn);
       }
-      if (recommended.isPresent()) {
-        ReleaseKeys keys =
-            existing.isAsked()
-                ? recommended
-                    .get()
-                    .importing(new ReleaseKeys.Imported(main.bits(), main.existing()))
-                : recommended.get();
-        making = making.changing(keys::replaceIn);
-      }
-      RingFolder made = (noDealer ? making.withoutDealer() : making).make(plan, main);
+      RingFolder made = (hasEd25519Admin ? making.withoutDealer() : making).make(plan, main);
       ImportedCertificates.keep(made, identities);
       database.giveTo(made, here.listener());
     } finally {
@@ -89,16 +80,17 @@ public record RingCreation(
     }
   }
 
-  private LocalPlan.Main mainWithoutDealer() {
-    if (existing.isAsked()) {
+  private ReleaseKeys withImport(
+      ReleaseKeys keys, LocalPlan.Main main, List<OpenPgpIdentity> identities) {
+    if (!existing.isAsked()) {
+      return keys;
+    }
+    if (!identities.isEmpty() && keys.groups().getFirst() == FormatGroup.RAW) {
       throw new AdminException(
           Reason.LOCAL,
-          "an imported key has a dealer: leave out --no-dealer, or the --import options");
+          "this is an OpenPGP key, and it would make only raw signatures: run 'countersign up' with --formats openpgp");
     }
-    if (!Sodium.isUsable()) {
-      throw new AdminException(Reason.LOCAL, Sodium.MISSING);
-    }
-    return LocalPlan.Main.ED25519;
+    return keys.importing(new ReleaseKeys.Imported(main.bits(), main.existing()));
   }
 
   /**

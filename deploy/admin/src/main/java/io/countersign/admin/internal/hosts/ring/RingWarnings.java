@@ -10,14 +10,11 @@ public final class RingWarnings {
 
   /** Returns a warning if the ring has no people, and no rules restrict its machines. */
   public static Optional<String> unattended(Ring ring) {
-    return ring.policy().people().isEmpty()
-            && ring.policy().machines().stream()
-                .allMatch(one -> one.rules().containsAll(TrialRules.EVERYTHING))
+    return TrialRules.approveEverything(ring.policy())
         ? Optional.of(
             "the cards on the approvers' nodes of ring "
                 + ring.name()
-                + " are machines that APPROVE EVERYTHING; 'countersign up --people' makes a ring of"
-                + " people")
+                + " are machines that APPROVE EVERYTHING. Use it only for tests; 'countersign ring protections' leads to people")
         : Optional.empty();
   }
 

@@ -21,7 +21,6 @@ import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.net.HostRoutes;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -96,7 +95,7 @@ public record SiteJoin(
 
   /** Returns true if the plan is of the recommended ring, and this host has not finished it. */
   public boolean asksForTokenAndStore() throws IOException {
-    return Boolean.TRUE.equals(PlanAccess.of(plan).recommended()) && !isInstalled();
+    return Boolean.TRUE.equals(plan.access().recommended()) && !isInstalled();
   }
 
   public boolean takesToken() {

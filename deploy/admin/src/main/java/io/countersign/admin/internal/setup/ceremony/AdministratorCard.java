@@ -36,7 +36,7 @@ public record AdministratorCard(Optional<ApproverCard> card) implements AutoClos
       return new AdministratorCard(Optional.empty());
     }
     requireInTime(plan, now);
-    Enrolment wanted = PlanAccess.of(plan).administratorCard().orElseThrow();
+    Enrolment wanted = plan.access().administratorCard().orElseThrow();
     Optional<ApproverCard> given = source.unlock();
     if (given.isEmpty()) {
       throw new AdminException(
@@ -59,7 +59,7 @@ public record AdministratorCard(Optional<ApproverCard> card) implements AutoClos
 
   /** Refuses to begin a ceremony after the time for which its administrator was appointed. */
   static void requireInTime(Plan plan, Instant now) {
-    PlanAccess access = PlanAccess.of(plan);
+    PlanAccess access = plan.access();
     if (!access.administrator().isEmpty() && now.isAfter(access.temporaryEnd(plan))) {
       throw new AdminException(
           Reason.LOCAL,

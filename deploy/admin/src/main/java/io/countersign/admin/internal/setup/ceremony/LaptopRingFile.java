@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigUtil;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
 import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.config.RingFileReader;
 import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
@@ -112,7 +113,7 @@ public record LaptopRingFile(String ring, List<Path> holders, Key primary, Optio
     ]
     """
         .formatted(
-            RecommendedRing.VERSION.ringFile(),
+            RingFileReader.LATEST_VERSION,
             RingFileDraft.word(ring),
             people.get(0).enrolment(),
             RingFileDraft.word(laptops.get(0).name()),

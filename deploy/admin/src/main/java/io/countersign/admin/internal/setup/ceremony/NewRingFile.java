@@ -2,17 +2,17 @@ package io.countersign.admin.internal.setup.ceremony;
 
 import com.typesafe.config.ConfigUtil;
 import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
 import io.countersign.deploy.ceremony.internal.ReleaseKeys;
 import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.config.RingFileReader;
 import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.deploy.config.internal.Site;
 import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.protocol.evidence.internal.key.KeyType;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -22,37 +22,34 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The ring file that {@code ring init} writes: sites, people, and either one document key or the
- * keys and the set-up of the recommended ring.
+ * The ring file that {@code ring init} writes: sites, people, keys and the set-up.
  *
  * @param sites each as {@code NAME=HOST[:PORT][,HOST]}
  * @param people their enrolment requests
- * @param type of the document key
- * @param bits of the RSA keys
+ * @param coordinators empty for three, if there are as many sites
  * @param unlinked true to link the requester to nobody
- * @param version empty for a ring that release 0.4.0 can read
  */
 public record NewRingFile(
     String ring,
     List<String> sites,
     List<Path> people,
-    String key,
-    KeyType type,
-    KeyType adminType,
-    int bits,
-    int coordinators,
+    Optional<Integer> coordinators,
     boolean unlinked,
-    Optional<ChosenVersion> version,
-    Optional<Recommended> recommended) {
-
-  /** The recommended ring's settings, which replace {@code key} and {@code type}. */
-  public record Recommended(ReleaseKeys keys, SetupBlock setup) {}
-
+    ReleaseKeys keys) {
   private static final String RELEASE_KEYS =
       """
-        # Each of these signs one group of formats, and only files that approvers have compared.
+        # Each of these signs one group of formats. With compare = always, it signs only files that approvers have compared.
         # With unlock = request, only approvers' cards open a key's shares, and lost cards lose it despite backups.
       """;
+
+  /**
+   * Refuses mistakes in these settings, so that nobody answers the set-up's questions in vain.
+   *
+   * @throws ConfigException listing all problems
+   */
+  public void check() throws IOException {
+    var _ = text(new RingFileDraft(Path.of(""), /* relative= */ false));
+  }
 
   /**
    * Checks the file as a ceremony would, and only then writes it.
@@ -60,8 +57,9 @@ public record NewRingFile(
    * @return a plan of the ring
    * @throws ConfigException listing all problems
    */
-  public Plan write(OutputFile output, Clock clock) throws IOException, InterruptedException {
-    return RingFileDraft.write(output, this::text, clock);
+  public Plan write(SetupBlock setup, OutputFile output, Clock clock)
+      throws IOException, InterruptedException {
+    return RingFileDraft.write(output, draft -> text(draft) + setup.text(), clock);
   }
 
   private String text(RingFileDraft draft) throws IOException {
@@ -69,12 +67,13 @@ public record NewRingFile(
     List<String> siteLines = siteLines(problems);
     List<String> peopleLines = peopleLines(draft, problems);
     RingFileDraft.checkName(ring, problems);
-    RingFileDraft.checkName(key, problems);
-    if (key.equals(RingRecord.SWA)) {
+    RingFileDraft.checkName(keys.main(), problems);
+    if (keys.main().equals(RingRecord.SWA)) {
       problems.add("swa is the admin key's name: give the document key another");
     }
-    if ((coordinators != 1 && coordinators != 3) || coordinators > Math.max(1, sites.size())) {
-      problems.add("a ring has one coordinator, or three at three sites, not " + coordinators);
+    if (coordinatorCount() != 1 && coordinatorCount() != mostCoordinators()) {
+      problems.add(
+          "a ring has one coordinator, or three at three sites, not " + coordinatorCount());
     }
     ConfigException.throwIfAny(RingFileDraft.HEADING, problems);
     return """
@@ -98,36 +97,32 @@ public record NewRingFile(
     requesters = [ %s ]
 
     keys = [
-      { name = swa, purpose = admin, %s }  # signs only changes to the ring
+      { name = swa, purpose = admin, type = %s }  # signs only changes to the ring
     %s
     ]
     """
-            .formatted(
-                version.map(ChosenVersion::ringFile).orElse(3),
-                RingFileDraft.word(ring),
-                sites.size() / 2 + 1,
-                String.join("\n", siteLines),
-                String.join("\n", peopleLines),
-                operator(),
-                setting(adminType),
-                recommended
-                    .map(one -> RELEASE_KEYS + String.join("\n", one.keys().lines()))
-                    .orElse(
-                        "  { name = %s, purpose = document, %s }"
-                            .formatted(RingFileDraft.word(key), setting(type))))
-        + recommended.map(one -> one.setup().text()).orElse("");
+        .formatted(
+            RingFileReader.LATEST_VERSION,
+            RingFileDraft.word(ring),
+            sites.size() / 2 + 1,
+            String.join("\n", siteLines),
+            String.join("\n", peopleLines),
+            operator(),
+            RecommendedRing.ADMIN_TYPE.label(),
+            RELEASE_KEYS + String.join("\n", keys.lines(people.size())));
   }
 
-  private String setting(KeyType of) {
-    return switch (of) {
-      case RSA -> "bits = " + bits;
-      case ED25519 -> "type = ed25519";
-    };
+  private int coordinatorCount() {
+    return coordinators.orElse(mostCoordinators());
+  }
+
+  private int mostCoordinators() {
+    return sites.size() < RecommendedRing.COORDINATORS ? 1 : RecommendedRing.COORDINATORS;
   }
 
   /** Two people need each other's approval and their own. */
   private String operator() throws IOException {
-    return unlinked || version.isEmpty() || people.size() <= 2
+    return unlinked || people.size() <= 2
         ? "operator"
         : "{ name = operator, person = %s }"
             .formatted(RingFileDraft.word(EnrolmentFile.read(people.get(0)).name()));
@@ -145,13 +140,12 @@ public record NewRingFile(
         continue;
       }
       try {
-        parsed.add(Site.parse(parts[0].strip(), parts[1], parsed.size() < coordinators));
+        parsed.add(Site.parse(parts[0].strip(), parts[1], parsed.size() < coordinatorCount()));
       } catch (IllegalArgumentException e) {
         problems.add(String.valueOf(e.getMessage()));
       }
     }
-    return (version.isEmpty() ? parsed : Site.prepared(parsed))
-        .stream().map(NewRingFile::line).toList();
+    return Site.prepared(parsed).stream().map(NewRingFile::line).toList();
   }
 
   private static String line(Site site) {

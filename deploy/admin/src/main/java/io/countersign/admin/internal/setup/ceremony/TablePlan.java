@@ -9,7 +9,6 @@ import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.ceremony.Records;
 import io.countersign.deploy.ceremony.TableRun;
 import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -91,7 +90,7 @@ public record TablePlan(Path home, InetSocketAddress listen, Clock clock, Listen
     }
     Instant end =
         TableRun.needsCard(begun, folder)
-            ? PlanAccess.of(begun).temporaryEnd(begun)
+            ? begun.access().temporaryEnd(begun)
             : Instant.ofEpochSecond(begun.notAfter());
     return clock.instant().isAfter(end) ? Optional.of("its plan has expired") : Optional.empty();
   }

@@ -31,7 +31,6 @@ class RingCreationTest {
             new DatabaseSettings(null, "", null),
             key,
             /* noDealer= */ false,
-            Optional.empty(),
             MACHINES,
             Optional.empty(),
             Listener.SILENT,

@@ -5,7 +5,6 @@ import io.countersign.admin.internal.setup.SetupReview;
 import io.countersign.admin.internal.setup.ceremony.LaptopRingFile;
 import io.countersign.admin.internal.setup.ceremony.LaptopRisks;
 import io.countersign.admin.internal.setup.ceremony.NewRingFile;
-import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
 import io.countersign.deploy.ceremony.internal.PeopleRisks;
 import io.countersign.deploy.ceremony.internal.ReleaseKeys;
 import io.countersign.deploy.ceremony.internal.SiteRisks;
@@ -17,9 +16,11 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.deploy.config.internal.Sites;
+import io.countersign.deploy.local.LocalPlan;
 import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.ceremony.internal.ChosenVersion;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -38,10 +39,10 @@ import picocli.CommandLine.Option;
     name = "init",
     description = {
       "Write the ring file for a ring at several sites, or of laptops.",
-      "A majority of the sites can sign, once two of the people have approved. At a terminal, the"
-          + " command asks for the name, the sites and the people, unless options give them.",
-      "--formats chooses the recommended ring, which has every protection. The command then also"
-          + " asks for the custodians of backups, the publisher's name and the repository.",
+      "A majority of the sites can sign, once two of the people have compared the files and"
+          + " approved. Their cards lock the keys. At a terminal, the command asks for the name, the"
+          + " sites, the people, the custodians of backups and the repository, unless options give"
+          + " them.",
       "--holders chooses a ring of laptops, which keeps an OpenPGP primary key offline. A majority of"
           + " the holders can sign when they meet.",
       "Example: countersign ring init --formats rpm,authenticode,openpgp",
@@ -77,41 +78,34 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--key",
       paramLabel = "NAME",
-      description = "Name of the document key (default: main).")
-  private String key = "main";
+      description = "Name of the key for raw signatures (default: main).")
+  private String key = LocalPlan.MAIN;
 
   @Option(
       names = "--type",
       paramLabel = "rsa|ed25519",
       description =
-          "Type of the document key (default: rsa), or with --formats of each key that has the choice (default: ed25519).")
+          "Type of each key that has the choice (default: rsa for raw signatures, else ed25519).")
   private Optional<String> type = Optional.empty();
 
   @Option(
       names = "--no-dealer",
       description =
-          "Make the admin key and the document key Ed25519. The sites generate them together, so no"
-              + " machine ever holds either.")
+          "Make every key Ed25519. The sites generate them together, so no machine ever holds one.")
   private boolean noDealer;
 
   @Option(
       names = "--bits",
       paramLabel = "2048|3072|4096",
-      description = "Size of the RSA keys, which include the admin key (default: 3072).")
+      description = "Size of the RSA keys (default: 3072).")
   private Optional<Integer> bits = Optional.empty();
 
   @Option(
       names = "--coordinators",
       paramLabel = "1|3",
-      description = "One, at the first site (the default), or three, so that any site may fail.")
-  private int coordinators = 1;
-
-  @Option(
-      names = "--older-clients",
       description =
-          "Make a ring that clients and nodes of release 0.4.0 can use. It lacks some protections"
-              + " against losses until 'countersign ring upgrade'.")
-  private boolean olderClients;
+          "Three, so that any site may fail (the default with three or more sites), or one, at the first site.")
+  private Optional<Integer> coordinators = Optional.empty();
 
   @Option(
       names = "--unlinked-operator",
@@ -146,75 +140,31 @@ public final class InitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (noDealer
+        && (type.map(KeyType::parse).filter(KeyType::hasDealer).isPresent() || bits.isPresent())) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--no-dealer makes only Ed25519 keys: leave out --type and --bits");
+    }
     if (laptops.isChosen()) {
       return writeForLaptops();
     }
-    boolean recommended = team.isChosen();
-    if (recommended
-        && (noDealer
-            || olderClients
-            || !key.equals("main")
-            || version.chosen().filter(one -> one != RecommendedRing.VERSION).isPresent())) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "--formats chooses the keys and the newest records: leave out --key, --no-dealer, --older-clients and --record-version");
-    }
-    KeyType adminType = noDealer ? KeyType.ED25519 : KeyType.RSA;
-    KeyType keyType = type.map(KeyType::parse).orElse(adminType);
-    if (noDealer && (keyType != adminType || bits.isPresent())) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "--no-dealer makes only Ed25519 keys: leave out --type and --bits. 'countersign key add'"
-              + " can add an RSA key later");
-    }
-    if (noDealer && olderClients) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "release 0.4.0 cannot use a ring without a dealer: leave out --older-clients or --no-dealer");
-    }
-    if (olderClients && version.chosen().isPresent()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "release 0.4.0 reads no record version after 4: leave out --older-clients or --record-version");
-    }
-    Optional<ReleaseKeys> keys =
-        recommended
-            ? Optional.of(team.keys(type.map(KeyType::parse), bits.orElse(3072)))
-            : Optional.empty();
+    ReleaseKeys keys = keys();
     askForTheRest();
     OutputFile target = target(people);
-    Optional<SetupBlock> setup =
-        recommended ? Optional.of(team.setup(ring, people, this::answerTo)) : Optional.empty();
-    Plan plan =
-        new NewRingFile(
-                ring,
-                sites,
-                people,
-                key,
-                keyType,
-                recommended ? RecommendedRing.ADMIN_TYPE : adminType,
-                bits.orElse(3072),
-                coordinators,
-                unlinked,
-                olderClients
-                    ? Optional.empty()
-                    : Optional.of(
-                        version
-                            .chosen()
-                            .orElse(recommended ? RecommendedRing.VERSION : ChosenVersion.DEFAULT)),
-                setup.map(one -> new NewRingFile.Recommended(keys.orElseThrow(), one)))
-            .write(target, Clock.systemUTC());
+    NewRingFile ringFile = new NewRingFile(ring, sites, people, coordinators, unlinked, keys);
+    ringFile.check();
+    SetupBlock setup = team.setup(ring, people, this::answerTo);
+    Plan plan = ringFile.write(setup, target, Clock.systemUTC());
     new SiteRisks(plan).lines().forEach(Console::say);
     PeopleRisks.lines(plan).forEach(Console::say);
-    setup.ifPresent(one -> new SetupReview(plan, one).lines().forEach(Console::say));
-    if (recommended && coordinators == 1) {
+    new SetupReview(plan, setup).lines().forEach(Console::say);
+    if (plan.seats(Role.COORDINATOR).size() == 1) {
       Console.say(
-          "note: the only coordinator is at %s, so nothing is signed while that site is down. With --coordinators 3, any site may fail"
+          "note: the only coordinator is at %s, so nothing is signed while that site is down"
               .formatted(Sites.names(plan).get(0)));
-    }
-    if (coordinators > 1) {
+    } else {
       Console.say(
-          "note: a thief at any coordinator's site can stop the ring and read its documents, and one hole in a coordinator reaches the devices beside it. Use a VPN, two hosts for each site, or locked keys: see docs/start/security.md#one-stolen-host");
+          "note: a thief at any coordinator's site can stop the ring and read its documents, and one hole in a coordinator reaches the devices beside it. A VPN or two hosts for each site limit that: see docs/start/security.md#one-stolen-host");
     }
     if (people.size() == 2) {
       Console.say("warning: both people must approve, so one lost card ends the ring: add a third");
@@ -228,11 +178,24 @@ public final class InitCommand implements Callable<Integer> {
     return ExitCode.DONE.code();
   }
 
-  private int writeForLaptops() throws IOException, InterruptedException {
-    if (noDealer && (type.isPresent() || bits.isPresent())) {
-      throw new CommandFailure(
-          ExitCode.LOCAL, "--no-dealer makes only Ed25519 keys: leave out --type and --bits");
+  private ReleaseKeys keys() throws IOException {
+    ReleaseKeys keys =
+        team.keys(
+            key,
+            noDealer ? Optional.of(KeyType.ED25519) : type.map(KeyType::parse),
+            bits.orElse(3072));
+    if (noDealer) {
+      keys.requireNoDealer();
     }
+    if (!key.equals(LocalPlan.MAIN) && !keys.groups().contains(FormatGroup.RAW)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--key names the key for raw signatures: add raw to --formats, or leave out --key");
+    }
+    return keys;
+  }
+
+  private int writeForLaptops() throws IOException, InterruptedException {
     if (ring.isEmpty()) {
       ring =
           answerTo("Name of the ring: ")

@@ -18,11 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options of {@code ring init} for the recommended ring. */
+/** The options of {@code ring init} for a ring at sites: its keys, custodians and repository. */
 final class TeamOptions {
   @Mixin private SetupOptions releases = new SetupOptions();
 
@@ -31,14 +30,14 @@ final class TeamOptions {
       split = ",",
       paramLabel = "NAME|FILE",
       description =
-          "With --formats: people, or others' enrolment files, any two of whom open a backup (default: the people, without the first if three remain).")
+          "People, or others' enrolment files, any two of whom open a backup (default: the people, without the first if three remain).")
   private List<String> custodians = new ArrayList<>();
 
   @Option(
       names = "--import-key",
       paramLabel = "FILE",
       description =
-          "With --formats: the absolute path, on the first site's host, of an existing private key for the first format. With --holders: the primary key's file on this laptop.")
+          "The absolute path, on the first site's host, of an existing private key for the first format. With --holders: the primary key's file on this laptop.")
   private Optional<String> key = Optional.empty();
 
   @Option(
@@ -54,19 +53,8 @@ final class TeamOptions {
           "Its OpenPGP key, certificate or public key as your users have it, on this machine.")
   private Optional<Path> published = Optional.empty();
 
-  boolean isChosen() {
-    if (!releases.isChosen()
-        && (!custodians.isEmpty()
-            || Stream.of(key, passphrase, published).anyMatch(Optional::isPresent))) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "--custodians and --import-key describe the recommended ring: add --formats");
-    }
-    return releases.isChosen();
-  }
-
-  ReleaseKeys keys(Optional<KeyType> type, int bits) throws IOException {
-    ReleaseKeys keys = releases.keys(type, bits);
+  ReleaseKeys keys(String main, Optional<KeyType> type, int bits) throws IOException {
+    ReleaseKeys keys = releases.keys(main, type, bits);
     if (key.isEmpty() && passphrase.isEmpty() && published.isEmpty()) {
       return keys;
     }

@@ -53,8 +53,7 @@ public final class UpgradeCommand implements Callable<Integer> {
     try (RingUpdater updater = change.open(options)) {
       RecordReaders.of(updater.session(), updater.folder()).confirm(updater.ring(), confirm);
       return options.report(
-          new RingUpgrade(operator, bindKey)
-              .apply(updater, version.chosen().orElse(ChosenVersion.DEFAULT)));
+          new RingUpgrade(operator, bindKey).apply(updater, ChosenVersion.LATEST));
     }
   }
 }

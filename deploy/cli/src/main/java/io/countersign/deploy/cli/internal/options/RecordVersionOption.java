@@ -1,36 +1,23 @@
 package io.countersign.deploy.cli.internal.options;
 
-import io.countersign.protocol.ceremony.internal.ChosenVersion;
-import java.util.Arrays;
-import java.util.Optional;
+import io.countersign.protocol.evidence.internal.form.Versions;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** The option that chooses a ring's record version. */
+/** Accepts {@code --record-version} with the newest version, as users' scripts type it. */
 public final class RecordVersionOption {
-  @Option(
-      names = "--record-version",
-      paramLabel = "5|6",
-      converter = Converter.class,
-      description =
-          "Version of the ring's records. 6 allows every protection, and needs release 0.6.0 on all"
-              + " nodes and clients. Without this option, a ring made with --formats or --holders"
-              + " gets version 6, and any other at most version 5, which release 0.5.0 can use.")
-  private Optional<ChosenVersion> version = Optional.empty();
+  @Option(names = "--record-version", hidden = true, converter = Newest.class)
+  int version = Versions.RECORDS;
 
-  public Optional<ChosenVersion> chosen() {
-    return version;
-  }
-
-  static final class Converter implements ITypeConverter<ChosenVersion> {
+  static final class Newest implements ITypeConverter<Integer> {
     @Override
-    public ChosenVersion convert(String text) {
-      return Arrays.stream(ChosenVersion.values())
-          .filter(one -> Integer.toString(one.records()).equals(text.strip()))
-          .findFirst()
-          .orElseThrow(
-              () -> new TypeConversionException("give 6, or 5 for clients of release 0.5.0"));
+    public Integer convert(String text) {
+      if (!text.strip().equals(Integer.toString(Versions.RECORDS))) {
+        throw new TypeConversionException(
+            "rings get the newest version, %d: leave out this option".formatted(Versions.RECORDS));
+      }
+      return Versions.RECORDS;
     }
   }
 }

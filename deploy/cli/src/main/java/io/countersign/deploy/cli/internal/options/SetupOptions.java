@@ -18,27 +18,27 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The option that chooses the recommended ring, and those that describe a team's releases. */
+/** The options that describe a team's releases, and so the keys of a new ring. */
 public final class SetupOptions {
   @Option(
       names = "--formats",
       split = ",",
       paramLabel = "FORMAT",
       description =
-          "Make the recommended ring, with a key for each group of these formats of 'sign --as', such as rpm,authenticode,openpgp. It needs release 0.7.0 everywhere.")
+          "The formats of 'sign --as' that you ship, such as rpm,authenticode,openpgp (default: raw). The ring gets a key for each group of them.")
   private List<String> formats = new ArrayList<>();
 
   @Option(
       names = "--publisher",
       paramLabel = "TEXT",
       description =
-          "With --formats: the name in the OpenPGP key and the certificate request, such as 'Example Releases <releases@example.org>' (default: the ring's name).")
+          "The name in the OpenPGP key and the certificate request, such as 'Example Releases <releases@example.org>' (default: the ring's name).")
   private Optional<String> publisher = Optional.empty();
 
   @Option(
       names = "--repository",
       paramLabel = "URL",
-      description = "With --formats: the GitHub or GitLab repository whose tags may ask.")
+      description = "The GitHub or GitLab repository whose tags may ask.")
   private Optional<String> repository = Optional.empty();
 
   @Option(
@@ -65,7 +65,7 @@ public final class SetupOptions {
       description = "Where its jobs download this release's client archive.")
   private Optional<String> client = Optional.empty();
 
-  @Mixin private UnlockOption unlock = new UnlockOption();
+  @Mixin private ProtectionOptions protection = new ProtectionOptions();
 
   /** Asks one question, and returns the answer; empty if there is none, or nobody can be asked. */
   @FunctionalInterface
@@ -75,25 +75,22 @@ public final class SetupOptions {
     Optional<String> ask(String question);
   }
 
-  /** Returns true if the recommended ring is chosen, and otherwise refuses its options. */
-  public boolean isChosen() {
-    if (formats.isEmpty()
-        && Stream.of(publisher, repository, id, system, issuer, client, unlock.mode())
-            .anyMatch(Optional::isPresent)) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "--publisher, --repository, --client and --unlock describe the recommended ring: add --formats");
-    }
-    return !formats.isEmpty();
+  /** Returns true if any option describes a release, for which the set-up then writes files. */
+  public boolean describeARelease() {
+    return !formats.isEmpty()
+        || Stream.of(publisher, repository, id, system, issuer, client)
+            .anyMatch(Optional::isPresent);
   }
 
   private List<String> formats() {
-    return SetupBlock.formats(formats);
+    return formats.isEmpty() ? List.of(FormatGroup.RAW.label()) : SetupBlock.formats(formats);
   }
 
-  public ReleaseKeys keys(Optional<KeyType> type, int bits) {
-    return new ReleaseKeys(
-        SetupBlock.groups(formats()), type, bits, unlock.mode(), Optional.empty());
+  /**
+   * @param main the name of the key for raw signatures
+   */
+  public ReleaseKeys keys(String main, Optional<KeyType> type, int bits) {
+    return new ReleaseKeys(formats(), main, type, bits, protection.chosen(), Optional.empty());
   }
 
   /** Asks for what the options lack, and checks the repository, its issuer and the client. */

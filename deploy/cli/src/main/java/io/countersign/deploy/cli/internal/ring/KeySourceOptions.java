@@ -12,7 +12,7 @@ final class KeySourceOptions {
       names = "--import-key",
       paramLabel = "FILE",
       description =
-          "Use this RSA or Ed25519 private key as the key 'main', keeping its public key. Accepts PKCS#8"
+          "Use this RSA or Ed25519 private key as the key for the first format, keeping its public key. Accepts PKCS#8"
               + " or PKCS#1 (PEM or DER), PKCS#12, OpenSSH, OpenPGP and minisign keys. RSA needs 2048, 3072 or 4096 bits and e = 65537."
               + " The file is not deleted, and anyone with a copy can sign without the ring.")
   private @Nullable Path key;
@@ -26,7 +26,7 @@ final class KeySourceOptions {
   @Option(
       names = "--no-dealer",
       description =
-          "Make the admin key and the key 'main' Ed25519, which the devices generate together. --bits then has no effect.")
+          "Make every key Ed25519, which the devices generate together. --bits then has no effect.")
   private boolean noDealer;
 
   boolean noDealer() {

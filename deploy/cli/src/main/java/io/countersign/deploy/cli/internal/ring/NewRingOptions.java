@@ -2,14 +2,11 @@ package io.countersign.deploy.cli.internal.ring;
 
 import io.countersign.admin.internal.hosts.ring.RingCreation;
 import io.countersign.admin.internal.setup.SetupReview;
-import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
 import io.countersign.deploy.ceremony.internal.ReleaseKeys;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
-import io.countersign.deploy.cli.internal.options.RecordVersionOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.options.SetupOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Stages;
 import io.countersign.deploy.local.RingPlan;
@@ -18,7 +15,9 @@ import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,6 +26,17 @@ import picocli.CommandLine.Option;
 public final class NewRingOptions {
   private static final String ON = "on";
   private static final String OFF = "off";
+
+  /** The options that describe keys which people approve. */
+  private static final List<String> FOR_PEOPLE =
+      List.of(
+          "--people",
+          "--formats",
+          "--type",
+          "--unlock",
+          "--unattended",
+          "--publisher",
+          "--repository");
 
   @Option(
       names = "--bits",
@@ -38,16 +48,15 @@ public final class NewRingOptions {
   @Option(
       names = "--threshold",
       paramLabel = "T",
-      defaultValue = "3",
-      description = "Devices needed for a signature (default: 3).")
-  private int threshold;
+      description =
+          "Devices needed for a signature (default: a majority; 3 where machines approve).")
+  private Optional<Integer> threshold = Optional.empty();
 
   @Option(
       names = "--devices",
       paramLabel = "N",
-      defaultValue = "5",
-      description = "Number of devices, at most 16 (default: 5).")
-  private int devices;
+      description = "Number of devices, at most 16 (default: 3; 5 where machines approve).")
+  private Optional<Integer> devices = Optional.empty();
 
   @Option(
       names = "--heartbeat-sources",
@@ -99,72 +108,77 @@ public final class NewRingOptions {
 
   @Mixin private DatabaseOptions database = new DatabaseOptions();
 
+  /**
+   * Returns the creation of a ring, and warns if some verifiers would reject one of its keys.
+   *
+   * @param releaseKeys returns the keys of a ring of people, given their type and size
+   */
   RingCreation creation(
       RingOptions options,
       KeySourceOptions keys,
       PeopleOptions people,
-      RecordVersionOption version,
+      BiFunction<Optional<KeyType>, Integer, ReleaseKeys> releaseKeys,
+      CommandLine.ParseResult parsed,
       Stages stages) {
+    Optional<ReleaseKeys> recommended = Optional.empty();
+    if (people.areMachines()) {
+      refuseOptionsForPeople(parsed);
+    } else {
+      Optional<KeyType> type =
+          parsed.matchedOptionValue("--type", Optional.<String>empty()).map(KeyType::parse);
+      ReleaseKeys chosen =
+          releaseKeys.apply(
+              keys.noDealer() ? type.or(() -> Optional.of(KeyType.ED25519)) : type, bits);
+      if (keys.noDealer()) {
+        chosen.requireNoDealer();
+      }
+      // An imported key serves the first group, and its users can verify it already.
+      int firstNew = parsed.hasMatchedOption("--import-key") ? 1 : 0;
+      if (!options.folder().exists()
+          && chosen.groups().indexOf(FormatGroup.OPENPGP) >= firstNew
+          && !type.equals(Optional.of(KeyType.RSA))) {
+        Console.say(SetupReview.ed25519Warning("make the ring with --type rsa"));
+      }
+      recommended = Optional.of(chosen);
+    }
     return new RingCreation(
         options.parties(),
-        () -> plan(options.ring()),
+        () -> people.areMachines() ? plan(options.ring()) : plan(options.ring(), majority()),
         database.settings(),
         keys.imported(),
         keys.noDealer(),
-        version.chosen(),
         people.settings(),
-        Optional.empty(),
+        recommended,
         stages::begin,
         stages::detail);
   }
 
-  /**
-   * Returns the creation of the recommended ring, and warns if some verifiers would reject its key.
-   *
-   * @param parsed has the keys' type, and tells whether the devices were chosen. By default they
-   *     are as many as at three sites
-   */
-  RingCreation recommended(
-      RingOptions options,
-      KeySourceOptions keys,
-      PeopleOptions people,
-      SetupOptions setup,
-      CommandLine.ParseResult parsed,
-      Stages stages) {
-    if (!parsed.hasMatchedOption("--devices")) {
-      devices = Math.max(3, parsed.hasMatchedOption("--threshold") ? 2 * threshold - 1 : 0);
+  private static void refuseOptionsForPeople(CommandLine.ParseResult parsed) {
+    List<String> unfit = FOR_PEOPLE.stream().filter(parsed::hasMatchedOption).toList();
+    if (!unfit.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--machines makes a ring without people, whose one key signs any bytes: leave out "
+              + String.join(", ", unfit));
     }
-    if (!parsed.hasMatchedOption("--threshold")) {
-      threshold = devices / 2 + 1;
-    }
-    Optional<KeyType> type =
-        parsed.matchedOptionValue("--type", Optional.<String>empty()).map(KeyType::parse);
-    ReleaseKeys releaseKeys = setup.keys(type, bits);
-    // An imported key serves the first group, and its users can verify it already.
-    int firstNew = parsed.hasMatchedOption("--import-key") ? 1 : 0;
-    if (!options.folder().exists()
-        && releaseKeys.groups().indexOf(FormatGroup.OPENPGP) >= firstNew
-        && !type.equals(Optional.of(KeyType.RSA))) {
-      Console.say(SetupReview.ed25519Warning("make the ring with --type rsa"));
-    }
-    return new RingCreation(
-        options.parties(),
-        () -> plan(options.ring()),
-        database.settings(),
-        keys.imported(),
-        /* noDealer= */ true,
-        Optional.of(RecommendedRing.VERSION),
-        people.settings(),
-        Optional.of(releaseKeys),
-        stages::begin,
-        stages::detail);
   }
 
+  /** Returns the threshold of a ring of people, which is by default that of three sites. */
+  private Threshold majority() {
+    int n = devices.orElse(Math.max(3, 2 * threshold.orElse(0) - 1));
+    return new Threshold(threshold.orElse(n / 2 + 1), n);
+  }
+
+  /** Returns the shape of a ring of machines. */
   public RingPlan plan(String ring) {
+    return plan(ring, new Threshold(threshold.orElse(3), devices.orElse(5)));
+  }
+
+  private RingPlan plan(String ring, Threshold shares) {
     return new RingPlan(
         ring,
         bits,
-        new Threshold(threshold, devices),
+        shares,
         new RingPlan.Guarding(
             sources,
             satellites,

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
-/** The option that gives a new local ring people as approvers, and what the user is told of it. */
+/** The options that choose the approvers of a new local ring, and what the user is told of them. */
 final class PeopleOptions {
   @Option(
       names = "--people",
@@ -27,12 +27,22 @@ final class PeopleOptions {
       fallbackValue = "",
       paramLabel = "A.enrol,B.enrol,...",
       description =
-          "Let people approve, in place of machines that approve everything. Each serves every"
-              + " device, and two must approve. Without enrolment files, three trial cards are"
-              + " created.")
+          "The approvers' enrolment files (default: three trial cards). Each serves every device,"
+              + " and two must approve.")
   private Optional<String> files = Optional.empty();
 
-  /** Chooses trial cards, unless enrolments are given. */
+  @Option(
+      names = "--machines",
+      description =
+          "Let programs APPROVE EVERYTHING, for tests, benchmarks and trials of tools. The ring"
+              + " gets one RSA key, 'main', which signs any bytes.")
+  private boolean machines;
+
+  boolean areMachines() {
+    return machines;
+  }
+
+  /** Demands people, so that an existing ring of machines is refused. */
   void require() {
     files = files.or(() -> Optional.of(""));
   }
@@ -48,7 +58,7 @@ final class PeopleOptions {
    */
   Introduction introduce(Session session, RingOptions options, boolean byList) throws IOException {
     List<String> lines = new ArrayList<>();
-    if (files.isEmpty()) {
+    if (machines) {
       return Introduction.NONE;
     }
     for (AccessPolicy.Person person : session.ring().policy().people()) {
@@ -58,7 +68,7 @@ final class PeopleOptions {
                   person.name(), EnrolmentFile.words(Enrolment.verified(person.enrolment()))));
     }
     String card = "--card CARD";
-    if (files.get().isEmpty()) {
+    if (settings().getsTrialCards()) {
       TrialCards cards = TrialCards.of(options.home(), options.ring());
       String first = TrialCards.NAMES.get(0);
       lines.add("their cards are FOR TRIAL ONLY: each lies beside its PIN, in " + cards.folder());
@@ -73,12 +83,14 @@ final class PeopleOptions {
     return new Introduction(
         lines,
         List.of(
-            (byList ? "countersign sign --list signing.conf --wait 0" : "countersign sign FILE")
+            (byList
+                    ? "countersign sign --list signing.conf --wait 0"
+                    : "countersign sign FILE --wait 0")
                 + (options.ring().equals(RingOptions.DEFAULT_RING)
                     ? ""
                     : " --ring " + options.ring()),
             "countersign inbox " + own,
-            "countersign approve ID " + (byList ? "--document dist " : "") + own));
+            "countersign approve ID " + (byList ? "--document dist " : "--document FILE ") + own));
   }
 
   /** The lines about a new ring's cards, and the commands with which its people try it. */
@@ -95,7 +107,8 @@ final class PeopleOptions {
   }
 
   FirstPeople settings() {
-    return new FirstPeople(files.equals(Optional.of("")), files.map(PeopleOptions::paths));
+    return new FirstPeople(
+        !machines && files.orElse("").isEmpty(), files.map(PeopleOptions::paths));
   }
 
   private static List<Path> paths(String list) {

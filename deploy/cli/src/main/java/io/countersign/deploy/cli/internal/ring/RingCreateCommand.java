@@ -3,16 +3,24 @@ package io.countersign.deploy.cli.internal.ring;
 import io.countersign.admin.internal.hosts.ring.RingCreation;
 import io.countersign.admin.internal.hosts.ring.RingWarnings;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.deploy.ceremony.internal.ReleaseKeys;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.ProtectionOptions;
 import io.countersign.deploy.cli.internal.options.RecordVersionOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Stages;
+import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.ErasingNotice;
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,17 +31,22 @@ import picocli.CommandLine.Option;
 @Command(
     name = "create",
     description = {
-      "Create a local ring without starting it.",
+      "Create the local ring of 'countersign up' without starting it.",
       "The keys come from a ceremony with all participants on this machine, whose transcript"
           + " is kept under 'ceremonies'. An interrupted run leaves no ring."
     },
     mixinStandardHelpOptions = true)
 final class RingCreateCommand implements Callable<Integer> {
+  @SuppressWarnings("NullAway.Init") // Picocli injects it.
+  @CommandLine.Spec
+  private CommandLine.Model.CommandSpec spec;
+
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private NewRingOptions shape = new NewRingOptions();
   @Mixin private KeySourceOptions keys = new KeySourceOptions();
   @Mixin private RecordVersionOption version = new RecordVersionOption();
   @Mixin private PeopleOptions people = new PeopleOptions();
+  @Mixin private ProtectionOptions protection = new ProtectionOptions();
 
   @Option(
       names = "--if-missing",
@@ -44,7 +57,13 @@ final class RingCreateCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     RingFolder ring = options.folder();
     RingCreation creation =
-        shape.creation(options, keys, people, version, new Stages(/* verbose= */ true));
+        shape.creation(
+            options,
+            keys,
+            people,
+            this::keys,
+            spec.commandLine().getParseResult(),
+            new Stages(/* verbose= */ true));
     if (ifMissing && !creation.runIfMissing()) {
       return report(ring, "already exists");
     }
@@ -58,6 +77,16 @@ final class RingCreateCommand implements Callable<Integer> {
       people.introduce(session, options, /* byList= */ false).print();
     }
     return report(ring, "is created");
+  }
+
+  private ReleaseKeys keys(Optional<KeyType> type, int bits) {
+    return new ReleaseKeys(
+        List.of(FormatGroup.RAW.label()),
+        LocalPlan.MAIN,
+        type,
+        bits,
+        protection.chosen(),
+        Optional.empty());
   }
 
   private int report(RingFolder ring, String how) {

@@ -7,6 +7,7 @@ import io.countersign.admin.internal.changes.member.LocalService;
 import io.countersign.admin.internal.hosts.RingHome;
 import io.countersign.admin.internal.hosts.ring.OtherMachines;
 import io.countersign.admin.internal.hosts.ring.Readiness;
+import io.countersign.admin.internal.hosts.ring.RingCreation;
 import io.countersign.admin.internal.hosts.ring.RingStart;
 import io.countersign.admin.internal.hosts.ring.RingWarnings;
 import io.countersign.admin.internal.service.ServiceControl;
@@ -15,7 +16,6 @@ import io.countersign.admin.internal.setup.ProjectFiles;
 import io.countersign.admin.internal.setup.SetupRun;
 import io.countersign.admin.internal.setup.TrialSetup;
 import io.countersign.coordinator.StatusView;
-import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
@@ -27,6 +27,7 @@ import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.cli.internal.terminal.Stages;
+import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.LocalRing;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.SupervisionException;
@@ -59,11 +60,11 @@ import picocli.CommandLine.Option;
           + " devices sign only while they hear two of three heartbeat sources.",
       "A node that fails in a way that a restart cannot fix is reported and left down."
           + " Retry it with 'countersign node start NAME', or with down and up.",
-      "With --formats it is the recommended ring, as far as one machine can have it: three devices,"
-          + " people with trial cards, and a throw-away CA. The command writes a signing list, a"
-          + " connection file and the public keys into the working directory.",
+      "A new ring has three devices, and three people with trial cards, which lock its keys. It"
+          + " signs only what two of them have compared. With --formats, the command also writes a"
+          + " signing list, a connection file and the public keys into the working directory.",
       "Example: countersign up --formats openpgp",
-      "Example: countersign up && countersign sign FILE",
+      "Example: countersign up --machines && countersign sign FILE",
       "Exit codes: 0 this machine's nodes are up; 1 local error; 2 a node failed or was not up in"
           + " time (the others keep starting); 4 the service or the set-up waits for approval."
     },
@@ -83,7 +84,8 @@ public final class UpCommand implements Callable<Integer> {
           "--erase-after",
           "--split",
           "--coordinators",
-          "--record-version",
+          "--machines",
+          "--unattended",
           "--unlock",
           "--people");
 
@@ -130,7 +132,8 @@ public final class UpCommand implements Callable<Integer> {
   @Option(
       names = "--type",
       paramLabel = "rsa|ed25519",
-      description = "With --formats: the type of each key that has the choice (default: ed25519).")
+      description =
+          "Type of each key that has the choice (default: rsa for raw signatures, else ed25519).")
   private Optional<String> type = Optional.empty();
 
   @Override
@@ -148,13 +151,19 @@ public final class UpCommand implements Callable<Integer> {
           ExitCode.LOCAL,
           "a ring of laptops runs only in a meeting: run 'countersign key meeting start'");
     }
+    if (releases.describeARelease()) {
+      people.require();
+    }
+    RingCreation creation =
+        shape.creation(
+            options,
+            keys,
+            people,
+            (keyType, bits) -> releases.keys(LocalPlan.MAIN, keyType, bits),
+            spec.commandLine().getParseResult(),
+            stages);
     Optional<ProjectFiles> project = project(ring);
-    boolean created =
-        (project.isPresent()
-                ? shape.recommended(
-                    options, keys, people, releases, spec.commandLine().getParseResult(), stages)
-                : shape.creation(options, keys, people, version, stages))
-            .runIfMissing();
+    boolean created = creation.runIfMissing();
     if (!created) {
       ignored(options.ring(), spec.commandLine().getParseResult()).ifPresent(Console::say);
     }
@@ -216,20 +225,11 @@ public final class UpCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns the files of the recommended ring, if that is chosen, after checking its options. */
+  /** Returns the files that the set-up is to write into the working directory, if any. */
   private Optional<ProjectFiles> project(RingFolder ring) throws IOException, InterruptedException {
-    if (!releases.isChosen()) {
-      if (type.isPresent()) {
-        throw new CommandFailure(
-            ExitCode.LOCAL, "--type is for the recommended ring: add --formats");
-      }
+    if (!releases.describeARelease()) {
       return Optional.empty();
     }
-    if (version.chosen().filter(one -> one != RecommendedRing.VERSION).isPresent()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL, "--formats needs the newest records: leave out --record-version");
-    }
-    people.require();
     ProjectFiles files =
         new ProjectFiles(
             Path.of("."),
@@ -323,10 +323,7 @@ public final class UpCommand implements Callable<Integer> {
             + String.join(", ", ignored)
             + are
             + " only for a new ring"
-            + (ofGuards ? "; 'countersign device guard' changes the guards of this one" : "")
-            + (ignored.contains("--record-version")
-                ? "; 'countersign ring upgrade' takes --record-version for this one"
-                : ""));
+            + (ofGuards ? "; 'countersign device guard' changes the guards of this one" : ""));
   }
 
   private boolean start(LocalRing local) throws IOException, InterruptedException {

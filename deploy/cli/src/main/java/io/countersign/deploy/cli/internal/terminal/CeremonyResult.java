@@ -4,7 +4,6 @@ import io.countersign.deploy.ceremony.Records;
 import io.countersign.deploy.ceremony.RoomScript;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -46,12 +45,12 @@ public final class CeremonyResult {
   /** Returns what to tell the organizer about the approvers of a new ring. */
   public static List<String> advice(Path home, Plan plan) {
     List<String> lines = new ArrayList<>(RoomScript.warnings(plan));
-    if (!PlanAccess.of(plan).policy().people().isEmpty()) {
+    if (!plan.access().policy().people().isEmpty()) {
       lines.add(
           "Give each person this public file, with which their card connects: "
               + Records.connection(home, plan));
     }
-    if (Boolean.TRUE.equals(PlanAccess.of(plan).recommended())) {
+    if (Boolean.TRUE.equals(plan.access().recommended())) {
       lines.add(
           "Once the nodes run, finish the set-up on the requester's machine, with the ring file: countersign ring ceremony table ring.conf");
     }

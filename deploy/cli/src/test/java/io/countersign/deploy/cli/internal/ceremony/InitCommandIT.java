@@ -9,7 +9,7 @@ import io.countersign.deploy.ceremony.internal.PeopleRisks;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.config.internal.Sites;
 import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +28,8 @@ class InitCommandIT {
   private static final String ADA = "../docs/examples/people/ada.enrol";
   private static final String BEN = "../docs/examples/people/ben.enrol";
   private static final String SITES = "--site fra=FRA.example --site ams=::1 --site 007=a:9000,b";
-  private static final String WHOLE = "--ring null " + SITES + " --people " + ADA + "," + BEN;
+  private static final String WHOLE =
+      "--ring null --unlock file " + SITES + " --people " + ADA + "," + BEN;
 
   private final Path folder;
   private final Path file;
@@ -60,22 +61,20 @@ class InitCommandIT {
         .containsExactly(
             "fra fra.example:7100", "ams [::1]:7100", "007 b:9000", "007-server a:9000");
     assertThat(plan.seats(Role.COORDINATOR)).hasSize(3);
-    assertThat(plan.swa().bits()).isEqualTo(2048);
+    assertThat(plan.swa().hasDealer()).isFalse();
     assertThat(plan.key("release").hasDealer()).isFalse();
-    assertThat(PlanAccess.of(plan).policy().machines()).isEmpty();
-    assertThat(PlanAccess.of(plan).policy().requester("operator").orElseThrow().person()).isEmpty();
+    assertThat(plan.access().policy().machines()).isEmpty();
+    assertThat(plan.access().policy().requester("operator").orElseThrow().person()).isEmpty();
   }
 
   @Test
   void withAThirdPersonTheFirstCountsOnlyForHerOwnChanges() throws Exception {
     String three = WHOLE + ",../docs/examples/people/anna.enrol --force";
-    var policy = PlanAccess.of(init(three)).policy();
+    var policy = init(three).access().policy();
 
     assertThat(policy.requester("operator").orElseThrow().person()).isEqualTo("ada");
     assertThat(policy.selfApproval("main")).isFalse();
     assertThat(policy.selfApproval("swa")).isTrue();
-    assertThat(PlanAccess.of(init(three + " --older-clients")).policy().requesters())
-        .allMatch(one -> one.person().isEmpty());
   }
 
   @Test
@@ -85,26 +84,38 @@ class InitCommandIT {
     assertThat(PeopleRisks.lines(init(four)))
         .anyMatch(line -> line.contains("--unlinked-operator"));
     Plan plan = init(four + " --unlinked-operator");
-    assertThat(PlanAccess.of(plan).policy().requester("operator").orElseThrow().person()).isEmpty();
+    assertThat(plan.access().policy().requester("operator").orElseThrow().person()).isEmpty();
     assertThat(PeopleRisks.lines(plan))
         .anyMatch(line -> line.contains("left 2, needed 2; they revoke it"));
   }
 
   @Test
-  void onlyAnOptionMakesARingForOlderClients() throws Exception {
-    assertThat(init(WHOLE).v()).isEqualTo(3);
-    assertThat(init(WHOLE + " --force --older-clients").v()).isEqualTo(2);
+  void theOnlyRecordVersionIsTheNewest() throws Exception {
+    assertThat(init(WHOLE).v()).isEqualTo(Plan.NEW_RING);
+    Plan plan = init(WHOLE + " --record-version 6");
+    assertThat(plan.rehearsed("cd".repeat(16)).v()).isEqualTo(Plan.NEW_RING);
+    assertThatThrownBy(() -> init(WHOLE + " --record-version 5"))
+        .hasMessageContaining("leave out this option");
   }
 
   @Test
-  void anOptionChoosesTheRecordVersion() throws Exception {
-    assertThat(init(WHOLE + " --record-version 5").v()).isEqualTo(3);
-    Plan plan = init(WHOLE + " --force --record-version 6");
-    assertThat(plan.v()).isEqualTo(4);
-    assertThat(plan.rehearsed("cd".repeat(16)).v()).isEqualTo(4);
-    assertThatThrownBy(() -> init(WHOLE + " --record-version 7")).hasMessageContaining("give 6");
-    assertThatThrownBy(() -> init(WHOLE + " --record-version 6 --older-clients"))
-        .hasMessageContaining("leave out --older-clients or --record-version");
+  void withoutASpareCardTheLockMustBeChosen() throws Exception {
+    String two = WHOLE.replace("--unlock file ", "");
+    assertThatThrownBy(() -> init(two))
+        .hasMessageContainingAll("no spare card", "--unlock file", "--unlock request");
+    assertThat(folder).isEmptyDirectory();
+    assertThat(init(two + " --unlock request").access().policy().custody().isLocked("main"))
+        .isTrue();
+  }
+
+  @Test
+  void threeSitesHaveThreeCoordinatorsUnlessOneIsTyped() throws Exception {
+    assertThat(init(WHOLE).seats(Role.COORDINATOR)).hasSize(3);
+    assertThat(init(WHOLE + " --force --site lis=c").seats(Role.COORDINATOR)).hasSize(3);
+    assertThat(init(WHOLE + " --force --coordinators 1").seats(Role.COORDINATOR)).hasSize(1);
+    String twoSites = WHOLE.replace(" --site ams=::1", "") + " --force";
+    assertThat(init(twoSites).seats(Role.COORDINATOR)).hasSize(1);
+    assertThatThrownBy(() -> init(twoSites + " --coordinators 3")).hasMessageContaining("not 3");
   }
 
   @Test
@@ -118,7 +129,7 @@ class InitCommandIT {
         .contains(
             "    TCP 7105 from [::1], a, once fra-approvers is used",
             "    TCP 9006 from the console's users, once 007-approvers is used");
-    for (String more : List.of("--older-clients", "--site lis=a:9006", "--site lis=c:65531")) {
+    for (String more : List.of("--site lis=a:9006", "--site lis=c:65531")) {
       assertThat(init(WHOLE + " --force " + more).seats(Role.AGENTS)).isEmpty();
     }
   }
@@ -127,9 +138,10 @@ class InitCommandIT {
   void asksForWhatTheOptionsLeaveOut() throws Exception {
     Path near = Files.copy(Path.of(ADA), folder.resolve("ada's \"card\".enrol"));
     Queue<String> answers =
-        new ArrayDeque<>(List.of("team ", "fra = a", "ams=b", "", near.toString(), BEN, ""));
+        new ArrayDeque<>(
+            List.of("team ", "fra = a", "ams=b", "", near.toString(), BEN, "", "", ""));
 
-    Plan plan = init("--key=main", Optional.of(question -> answers.poll()));
+    Plan plan = init("--unattended", Optional.of(question -> answers.poll()));
 
     assertThat(Sites.names(plan)).containsExactly("fra", "ams");
     assertThat(plan.distinctAgents()).map(Plan.Agent::name).containsExactly("ada", "ben");
@@ -162,17 +174,12 @@ class InitCommandIT {
 
   @Test
   void onlyAnOptionMakesARingWithoutADealer() throws Exception {
-    assertThat(init(WHOLE).dealtBy("fra")).hasSize(2);
+    assertThat(init(WHOLE).dealtBy("fra")).map(PlanKey::name).containsExactly("main");
     assertThat(init(WHOLE + " --force --no-dealer").leads()).isEmpty();
     assertThat(init(WHOLE + " --no-dealer --type ed25519").leads()).isEmpty();
-    for (String other : List.of("--type rsa", "--bits 3072", "--older-clients")) {
+    for (String other : List.of("--type rsa", "--bits 3072", "--formats jar", "--formats cosign")) {
       assertThatThrownBy(() -> init(WHOLE + " --no-dealer " + other))
           .hasMessageContaining("leave out");
     }
-
-    init(WHOLE + " --force --older-clients");
-    Files.writeString(file, Files.readString(file).replace("bits = 3072", "type = ed25519"));
-    assertThatThrownBy(() -> PlanFile.read(file, Clock.systemUTC()))
-        .hasMessageContaining("an Ed25519 admin key needs 'version = 4'");
   }
 }

@@ -10,7 +10,6 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.internal.Laptop;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.AccessPolicy;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,7 +45,7 @@ class LaptopInitIT {
   @Test
   void everyKeyNeedsAMajorityOfLaptopsAndOfCards() throws Exception {
     Plan plan = init("ada,alan,anna,ben", "--x509-root");
-    AccessPolicy policy = PlanAccess.of(plan).policy();
+    AccessPolicy policy = plan.access().policy();
 
     assertThat(Laptop.in(plan)).map(Laptop::holder).containsExactly("ada", "alan", "anna", "ben");
     assertThat(plan.seats())

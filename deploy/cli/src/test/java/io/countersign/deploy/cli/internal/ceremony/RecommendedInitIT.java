@@ -9,7 +9,6 @@ import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
@@ -32,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-/** {@code ring init --formats}, without a repository. */
+/** The keys and the set-up that {@code ring init} writes, without a repository. */
 class RecommendedInitIT {
   private static final String TEAM =
       "--ring team --site fra=a --site ams=b --site par=c --force --people "
@@ -61,7 +60,7 @@ class RecommendedInitIT {
   }
 
   private static List<String> keys(Plan plan) {
-    AccessPolicy policy = PlanAccess.of(plan).policy();
+    AccessPolicy policy = plan.access().policy();
     return plan.keys().stream()
         .skip(1)
         .map(key -> {
@@ -74,6 +73,32 @@ class RecommendedInitIT {
 
   private static FormatGroup group(AccessPolicy policy, PlanKey key) {
     return FileLimits.of(policy.limits(key.name())).orElseThrow().group();
+  }
+
+  @Test
+  void noOptionMakesTheRingOfRawSignaturesWithEveryProtection() throws Exception {
+    Plan plain = init("--non-interactive");
+    String text = Files.readString(file);
+    init("--formats raw --coordinators 3 --unlock request --record-version 6");
+
+    assertThat(file).hasContent(text);
+    assertThat(keys(plain)).containsExactly("main 3072");
+    assertThat(plain.keys())
+        .allMatch(key -> plain.access().policy().custody().isLocked(key.name()));
+    assertThat(plain.access().recommended()).isTrue();
+    assertThat(new SetupReview(plain, SetupBlock.in(file).orElseThrow()).lines())
+        .anyMatch(line -> line.contains("cards lock swa, main"))
+        .anyMatch(line -> line.contains("fewer than 2 of the cards remain"));
+  }
+
+  @Test
+  void unattendedKeysAreStillLimitedToTheirFormats() throws Exception {
+    AccessPolicy policy = init("--formats rpm --unattended").access().policy();
+
+    assertThat(FileLimits.of(policy.limits("packages")))
+        .contains(new FileLimits(FormatGroup.OPENPGP, FileLimits.Compare.DIGESTS, List.of()));
+    assertThat(policy.custody().isLocked("packages")).isFalse();
+    assertThat(policy.custody().isLocked("swa")).isTrue();
   }
 
   @ParameterizedTest
@@ -90,10 +115,9 @@ class RecommendedInitIT {
     for (String format : List.of(formats.split(" "))) {
       Plan plan = init("--formats " + format);
       assertThat(keys(plan)).containsExactly(key);
-      assertThat(group(PlanAccess.of(plan).policy(), plan.keys().get(1)).formats())
-          .contains(format);
+      assertThat(group(plan.access().policy(), plan.keys().get(1)).formats()).contains(format);
       assertThat(plan.swa().hasDealer()).isFalse();
-      assertThat(PlanAccess.of(plan).policy().custody().isLocked("swa")).isTrue();
+      assertThat(plan.access().policy().custody().isLocked("swa")).isTrue();
     }
   }
 
@@ -113,10 +137,9 @@ class RecommendedInitIT {
             "jws 256",
             "minisign 256",
             "main 3072");
-    Plan rsa = init(all + " --type rsa --bits 2048 --unlock request");
+    Plan rsa = init(all + " --type rsa --bits 2048");
     assertThat(keys(rsa)).filteredOn(key -> !key.endsWith(" 2048")).containsExactly("minisign 256");
-    assertThat(rsa.keys())
-        .allMatch(key -> PlanAccess.of(rsa).policy().custody().isLocked(key.name()));
+    assertThat(rsa.keys()).allMatch(key -> rsa.access().policy().custody().isLocked(key.name()));
   }
 
   @Test
@@ -148,13 +171,9 @@ class RecommendedInitIT {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--formats rpm --no-dealer | leave out --key",
+        "--formats jar --no-dealer | key code would be RSA",
         "--formats rpm --key release | leave out --key",
-        "--formats rpm --older-clients | leave out --key",
-        "--formats rpm --record-version 5 | leave out --key",
         "--formats deb | there is no format",
-        "--publisher Example | add --formats",
-        "--custodians ada,ben | add --formats",
         "--formats rpm --repository-id 7 | go with --repository",
         "--formats rpm --custodians ada,ada | each once",
         "--formats rpm --custodians ada,eve | eve is none of the people",
@@ -193,7 +212,7 @@ class RecommendedInitIT {
   @Test
   void onlyAPlanWithASetUpHasTheMark() throws Exception {
     Plan marked = init("--formats rpm");
-    assertThat(PlanAccess.of(Plan.read(marked.octets())).recommended()).isTrue();
+    assertThat(Plan.read(marked.octets()).access().recommended()).isTrue();
     assertThat(Plan.read(marked.octets())).isEqualTo(marked);
     assertThat(keys(Plan.read(marked.rehearsed("cd".repeat(16)).octets()))).isEqualTo(keys(marked));
 

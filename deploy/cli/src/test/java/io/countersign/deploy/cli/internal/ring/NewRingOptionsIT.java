@@ -13,7 +13,6 @@ import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.deploy.local.internal.ErasingNotice;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Ring;
 import java.nio.file.Files;
@@ -148,11 +147,11 @@ class NewRingOptionsIT {
   }
 
   @Test
-  void aTrialsMachinesApproveGrantsAtRecordVersionSix() throws Exception {
+  void aTrialsMachinesApproveGrants() throws Exception {
     var plain =
         LocalPlan.fresh(
             plan(), Optional.of(LocalPlan.Main.fresh(plan())), Instant.now(), LocalPlan.LOOPBACK);
-    assertThat(PlanAccess.of(LocalPlan.startingAt(6, plain)).policy().machines())
+    assertThat(plain.access().policy().machines())
         .isNotEmpty()
         .allMatch(machine -> machine.rules().stream().anyMatch(rule -> rule.grants("document")));
   }

@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
     name = "bench",
     description = {
       "Measure the cost, throughput and latency of signing.",
-      "Start a local ring with 'countersign up' first. Results are ratios to a bare"
+      "Start a local ring with 'countersign up --machines' first. Results are ratios to a bare"
           + " modular exponentiation. The run takes about ten minutes, kills each device once and"
           + " runs a demo. Some requests are approved in advance with the cards in the ring's"
           + " directory.",

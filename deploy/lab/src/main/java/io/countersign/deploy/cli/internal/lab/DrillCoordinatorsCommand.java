@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
       "Kill coordinators of the local ring while it signs.",
       "Coordinators are killed one at a time at random moments. The drill then checks"
           + " that no request was lost or got two different answers. The ring needs at least"
-          + " three coordinators; see 'countersign up --coordinators'.",
+          + " three coordinators; see 'countersign up --machines --coordinators 3'.",
       "Exit codes: 0 nothing was lost; 1 local error; 6 something was lost."
     },
     mixinStandardHelpOptions = true)
@@ -68,7 +68,7 @@ final class DrillCoordinatorsCommand implements Callable<Integer> {
             ExitCode.LOCAL,
             "ring "
                 + options.ring()
-                + " has one coordinator, so it cannot fail over: create a ring with countersign up"
+                + " has one coordinator, so it cannot fail over: create a ring with countersign up --machines"
                 + " --coordinators 3");
       }
       Console.say("seed " + seed);
