@@ -6,7 +6,7 @@
 silent=2000
 [ "${FULL:-}" = 1 ] && silent=10000 && ulimit -n 20000
 ring="$COUNTERSIGN_HOME/rings/local"
-expect 0 "$countersign" ring create --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 0 >/dev/null 2>&1
+expect 0 "$countersign" ring create --machines --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 0 >/dev/null 2>&1
 sed -i 's/journal = journal/journal = journal, tokens = on/' "$nodes/coordinator/node.conf"
 expect 0 "$countersign" up
 ring_java io.countersign.deploy.drill.BadCallers "$ring" "$silent" 40 || fail "an honest client noticed too much"

@@ -2,7 +2,7 @@
 # Measures a running ring, and plots it under increasing load. A missed goal is reported and is no failure, because this run is short.
 # FULL=1 warms the ring up and measures longer.
 . "$(dirname "$0")/lib.sh"
-expect 0 "$countersign" up 2>/dev/null
+expect 0 "$countersign" up --machines 2>/dev/null
 short=(--warm-up 100 --count 50 --seconds 4 --rounds 1 --files 50 --only cost,single,batch,coordinator,tail,serial,start)
 [ "${FULL:-}" = 1 ] && short=()
 expect 0 "$countersign" lab bench "${short[@]}" --plot "$work/load.svg" >"$work/rows" 2>"$work/talk"

@@ -24,7 +24,7 @@ jq -n --arg at "$pebble" --argjson port "${challenges#*:}" '{pebble: {listenAddr
 PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 PEBBLE_AUTHZREUSE=0 pebble -config pebble.json -dnsserver "$resolver" >pebble.log 2>&1 &
 servers+=($!)
 
-must "$countersign" up --acme --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 1 --wait 600
+must "$countersign" up --machines --acme --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 1 --wait 600
 for file in "$nodes"/*/validator.conf; do printf 'resolver = "%s"\nhttp-port = %s\n' "$resolver" "${challenges#*:}" >>"$file"; done
 "$countersign" serve acme --listen "$acme" >acme.log 2>&1 &
 servers+=($!)

@@ -16,7 +16,7 @@ mkdir "$work/step"
 cd "$work/step"
 new_cards ada bo cy
 cheapen ada bo cy
-must cs up --one-process --devices 3 --threshold 2 --bits 2048 --heartbeat-sources 0 --record-version 6 --wait 600 \
+must cs up --unattended --one-process --devices 3 --threshold 2 --bits 2048 --heartbeat-sources 0 --wait 600 \
   --people "$(printf '%s\n' "$work"/people/*.enrol | paste -sd,)"
 share_connection
 port=$(grep -oP -m 1 '127\.0\.0\.1:\K[0-9]+' "$work/people/ring.connection")

@@ -36,7 +36,7 @@ new_ring() {
 }
 machines() {
   [ "$ring" != machines ] || return 0
-  new_ring machines --bits 2048 --heartbeat-sources 0
+  new_ring machines --machines --bits 2048 --heartbeat-sources 0
   must cs "${pipeline[@]}" --key main
   share_connection
 }
@@ -143,7 +143,7 @@ row_real() {
   local files=${FILES:-100} key name id
   new_cards ada bo cy
   cheapen ada bo cy
-  new_ring people --record-version 6 --people "$(printf '%s\n' "$work"/people/*.enrol | paste -sd,)"
+  new_ring people --unattended --people "$(printf '%s\n' "$work"/people/*.enrol | paste -sd,)"
   approved key add ed --type ed25519 --unlock request --yes
   finished key settings main --unlock request --yes
   approved key refresh main ed --yes

@@ -55,7 +55,7 @@ ring() {
 start_ring() {
   local node site
   ring "$1"
-  must cs ring create --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 0 --coordinators "$1"
+  must cs ring create --machines --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 0 --coordinators "$1"
   ring "$1"
   [ -z "${2:-}" ] || cp "$2" "$nodes/${coordinators[0]}/journal/events.journal"
   for node in "$nodes"/*; do

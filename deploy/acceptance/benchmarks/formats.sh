@@ -17,7 +17,7 @@ export GNUPGHOME=$work/gnupg
 mkdir -m 700 gnupg
 quietly gpg --batch --passphrase '' --quick-gen-key local@example.org rsa2048 sign never
 quietly openssl req -x509 -newkey rsa:2048 -nodes -keyout local.key -subj /CN=Local -out local.crt
-quietly "$countersign" up --one-process --devices 3 --threshold 2 --bits 2048 --heartbeat-sources 0 --wait 600
+quietly "$countersign" up --machines --one-process --devices 3 --threshold 2 --bits 2048 --heartbeat-sources 0 --wait 600
 quietly "$countersign" key public main -o main.pem
 quietly "$countersign" key public main --as openpgp --user-id ring@example.org -o main.asc
 quietly openssl x509 -new -force_pubkey main.pem -subj /CN=Ring -CA local.crt -CAkey local.key -extfile <(echo extendedKeyUsage=codeSigning) -out main.crt

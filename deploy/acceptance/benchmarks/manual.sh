@@ -7,7 +7,7 @@ here=$root/deploy/acceptance/benchmarks
 [ $# -gt 0 ] || set -- release coordinators load peers service acme formats fetch
 
 load() {
-  "$countersign" up --wait 600 &&
+  "$countersign" up --machines --wait 600 &&
     "$countersign" lab bench --only cost,single,batch --rounds 1 --warm-up 1200 --count 300 --seconds 10 --plot "$work/load.svg" &&
     cp "$work/load.svg" "$root/deploy/docs/images"
 }

@@ -11,7 +11,7 @@ mkdir "$work/step"
 cd "$work/step"
 new_cards ada bo cy
 cheapen ada bo cy
-must cs up --devices 3 --threshold 2 --bits 2048 --heartbeat-sources 0 --record-version 6 --wait 600 \
+must cs up --unattended --devices 3 --threshold 2 --bits 2048 --heartbeat-sources 0 --wait 600 \
   --people "$(printf '%s\n' "$work"/people/*.enrol | paste -sd,)"
 share_connection
 ask sign "$(document)" >/dev/null

@@ -14,7 +14,7 @@ export COSIGN_PASSWORD=benchmark
 quietly openssl genpkey -algorithm RSA -pkeyopt rsa_keygen_bits:3072 -out openssl.key
 quietly openssl pkey -in openssl.key -pubout -out openssl.pub
 quietly cosign import-key-pair --key openssl.key --output-key-prefix cosign
-quietly "$countersign" up --wait 600 "$@"
+quietly "$countersign" up --machines --wait 600 "$@"
 "$countersign" key public main >countersign.pub
 
 by_countersign() { "$countersign" sign "$1"; }

@@ -4,7 +4,7 @@
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/../lib.sh"
 
-expect 0 "$countersign" up --bits 3072 --devices 5 --threshold 3 --wait 600 >/dev/null 2>&1
+expect 0 "$countersign" up --machines --bits 3072 --devices 5 --threshold 3 --wait 600 >/dev/null 2>&1
 for round in 1 2 3; do
   "$countersign" key refresh main --wait 120 >"$work/said" 2>&1 || fail "$(cat "$work/said")"
   seconds=$(cat "$nodes"/coordinator/log/log-*.jsonl | jq -s '

@@ -47,7 +47,7 @@ round() {
 median() { jq -s "map(.$2) | sort | (.[(length - 1) / 2 | floor] + .[length / 2 | floor]) / 2" "$1.rounds"; }
 ratio() { jq -n "$(median "$1" "$3") / $(median "$2" "$3") * 100 | round / 100"; }
 
-"$countersign" up --service --bits 2048 --devices 2 --threshold 2 --heartbeat-sources 0 --wait 300 >up.log 2>&1 || fail "up: $(cat up.log)"
+"$countersign" up --machines --service --bits 2048 --devices 2 --threshold 2 --heartbeat-sources 0 --wait 300 >up.log 2>&1 || fail "up: $(cat up.log)"
 origin=https://$(address service | tr ' ' :)
 url[countersign]=$origin/v1/do
 pid[countersign]=$(pgrep -f -- "$nodes/service/node.conf")

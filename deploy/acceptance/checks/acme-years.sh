@@ -86,7 +86,7 @@ add_validator() {
 make_ring() {
   new_cards ada bo
   cheapen ada bo
-  must cs up --one-process --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 0 --people "$work/people/ada.enrol,$work/people/bo.enrol" --wait 600
+  must cs up --unattended --one-process --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 0 --people "$work/people/ada.enrol,$work/people/bo.enrol" --wait 600
   share_connection
   approved key add root --type rsa --purpose x509,crl
   approved ca init --key root --subject 'CN=Example Root' -o root.pem

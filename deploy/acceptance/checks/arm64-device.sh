@@ -10,7 +10,7 @@ arm64=$root/target/arm64
 # Any two devices sign, so with basalt down every signature needs amber.
 make_ring() {
   [ -d "$arm64" ] || fail "there is no Java for arm64: run '.ci/install --all'"
-  must cs up --one-process --devices 3 --threshold 2 --bits 2048 --heartbeat-sources 0 --wait 600
+  must cs up --machines --one-process --devices 3 --threshold 2 --bits 2048 --heartbeat-sources 0 --wait 600
   must cs key add ed --type ed25519 --wait "$limit"
   keep_public_key
   cs key public ed >ed.pem 2>/dev/null

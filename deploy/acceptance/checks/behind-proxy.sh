@@ -16,7 +16,7 @@ approvers='ada bo'
 make_ring() {
   new_cards ada bo cy
   cheapen ada bo cy
-  must cs up --one-process --devices 3 --threshold 2 --bits 2048 --heartbeat-sources 0 --record-version 6 --wait 600 \
+  must cs up --unattended --one-process --devices 3 --threshold 2 --bits 2048 --heartbeat-sources 0 --wait 600 \
     --people "$(printf '%s\n' "$work"/people/*.enrol | paste -sd,)"
   share_connection
   keep_public_key

@@ -17,7 +17,7 @@ cd "$work/step"
 printf 'version: 0.1\nstorage: {inmemory: {}}\nhttp: {addr: "127.0.0.1:5000"}\n' >"$work/registry.yml"
 docker-registry serve "$work/registry.yml" >"$work/registry.log" 2>&1 &
 registry=$!
-must "$countersign" up --one-process --devices 3 --threshold 2 --bits 2048 --record-version 6
+must "$countersign" up --machines --one-process --devices 3 --threshold 2 --bits 2048
 for TYPE in ed25519 rsa; do
   APP=app-$TYPE
   rm -f ./*

@@ -134,7 +134,10 @@ prepare_people() {
   (umask 077 && echo 'only for this test' >pin)
   export COUNTERSIGN_PIN_FILE=$work/pin
   for person in ada ben; do quietly "$countersign" card new $person --card $person.card; done
-  quietly "$countersign" ring init --ring team --site fra=fra.example.org --site ams=ams.example.org --people ada.enrol,ben.enrol --bits 2048
+  quietly "$countersign" ring init --ring team --site fra=fra.example.org --site ams=ams.example.org --people ada.enrol,ben.enrol --bits 2048 --unlock file --non-interactive
+  # shellcheck source=/dev/null
+  . "$root/deploy/acceptance/library/plain-ring.sh"
+  sed -i "$(plain_ring_edit rsa)" ring.conf
 }
 
 ceremony() {

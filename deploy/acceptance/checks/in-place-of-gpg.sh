@@ -22,7 +22,7 @@ export HOME=$work/user GNUPGHOME=$work/user/gnupg PATH=$root/deploy/bin:$PATH:$r
 mkdir -p "$work/step" "$GNUPGHOME"
 echo no-autostart >"$GNUPGHOME/gpg.conf"
 cd "$work/step"
-must cs up --one-process --devices 3 --threshold 2 --bits 2048 --heartbeat-sources 0 --wait 600
+must cs up --machines --one-process --devices 3 --threshold 2 --bits 2048 --heartbeat-sources 0 --wait 600
 
 must git init
 git config user.name Ada

@@ -32,7 +32,7 @@ start_kubernetes() {
 }
 
 make_ring() {
-  must cs up --one-process --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 0 --record-version 6 --wait 600
+  must cs up --machines --one-process --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 0 --wait 600
   keep_public_key
   must cs member add-requester pods --key main --no-oidc-bind-key --oidc-issuer $issuer --oidc-keys issuer.jwks --oidc-pinned-by-hand \
     --oidc-claim /kubernetes.io/namespace=site --oidc-claim /kubernetes.io/serviceaccount/name=builder --yes --wait "$limit"

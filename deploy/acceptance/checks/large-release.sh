@@ -28,7 +28,7 @@ approve_at_terminal() {
 make_ring() {
   new_cards ada bo cy
   cheapen ada bo
-  must cs up --one-process --record-version 6 --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 0 --wait 600 \
+  must cs up --unattended --one-process --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 0 --wait 600 \
     --people "$people/ada.enrol,$people/bo.enrol,$people/cy.enrol"
   share_connection
   approved key add maven --as openpgp --compare always --unlock request --yes

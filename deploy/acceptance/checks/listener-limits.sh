@@ -8,7 +8,7 @@ cd "$work"
 servers=()
 undo() { kill "${servers[@]}"; }
 
-must "$countersign" up --acme --service --bits 2048 --devices 2 --threshold 2 --heartbeat-sources 0 --wait 600
+must "$countersign" up --machines --acme --service --bits 2048 --devices 2 --threshold 2 --heartbeat-sources 0 --wait 600
 acme=$(free_address) crls=$(free_address) console=$(free_address)
 desk=$(basename "$(dirname "$(grep -lE '^ *role *= *"?agents' "$nodes"/*/node.conf | head -n 1)")")
 eventually cs node configure "$desk" --console "https://localhost:${console#*:}"

@@ -8,7 +8,7 @@
 . "$root/deploy/acceptance/library/jit.sh"
 export COUNTERSIGN_CLIENT_OPTS=${late_jit[*]}
 
-JAVA_TOOL_OPTIONS=${late_jit[*]} expect 0 "$countersign" ring create --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 0 >/dev/null 2>&1
+JAVA_TOOL_OPTIONS=${late_jit[*]} expect 0 "$countersign" ring create --machines --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 0 >/dev/null 2>&1
 mkdir "$work/noexec" "$work/read-only"
 mount -t tmpfs -o noexec none "$work/noexec"
 mount -t tmpfs -o ro none "$work/read-only"
@@ -43,7 +43,7 @@ say "an engine that leaks timing runs once it is named"
 
 cd "$work" || exit
 echo text >document
-expect 1 "$countersign" ring create --ring other --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 0 >"$work/create" 2>&1
+expect 1 "$countersign" ring create --machines --ring other --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 0 >"$work/create" 2>&1
 grep -q 'COUNTERSIGN_ENGINE=conscrypt' "$work/create" || fail "the ceremony does not name the remedy: $(cat "$work/create")"
 mkdir "$work/tmp"
 JAVA_TOOL_OPTIONS="$JAVA_TOOL_OPTIONS -Djava.io.tmpdir=$work/tmp" expect 0 "$countersign" demo document --devices 3 --threshold 2 --bits 2048 >"$work/demo" 2>&1

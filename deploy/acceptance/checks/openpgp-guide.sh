@@ -15,6 +15,6 @@ COUNTERSIGN_HOME=$PWD/home
 echo 'only for this check' | tee pin ada.pin >bo.pin
 for name in ada bo cy; do must cs card new $name --card $name.card --output $name.enrol --pin-file pin; done
 must test_program agent.internal.CheapCards ada bo
-must cs up --one-process --record-version 6 --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 0 --people ada.enrol,bo.enrol,cy.enrol --wait 600
+must cs up --unattended --one-process --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 0 --people ada.enrol,bo.enrol,cy.enrol --wait 600
 follow_page "$root/deploy/docs/guides/move-an-openpgp-key.md"
 stop_command_server

@@ -6,12 +6,14 @@
 . "$(dirname "$0")/../lib.sh"
 # shellcheck source=deploy/acceptance/library/jit.sh
 . "$root/deploy/acceptance/library/jit.sh"
+# shellcheck source=deploy/acceptance/library/plain-ring.sh
+. "$root/deploy/acceptance/library/plain-ring.sh"
 export COUNTERSIGN_JAVA_OPTS="${quick_jit[*]}" COUNTERSIGN_PIN_FILE=$work/pin
 cd "$work"
-keys=(--bits 2048)
+keys=(--bits 2048) admin_key=rsa
 verifies() { openssl dgst -sha256 -verify main.pem -signature "$1.sig" "$1"; }
 if [ "${NO_DEALER:-}" = 1 ]; then
-  keys=(--no-dealer)
+  keys=(--no-dealer) admin_key=ed25519
   verifies() { openssl pkeyutl -verify -pubin -inkey main.pem -rawin -in "$1" -sigfile "$1.sig"; }
 fi
 
@@ -67,7 +69,8 @@ create() {
   local name table
   (umask 077 && echo 'a long enough PIN 4711' >pin)
   for name in ada ben cy; do says 0 words $name card new $name --card $name.card; done
-  says 0 Wrote ada ring init --ring team "${keys[@]}" --people ada.enrol,ben.enrol,cy.enrol --site fra=127.78.0.1 --site ams=127.78.0.2 --site par=127.78.0.3
+  says 0 Wrote ada ring init --ring team --coordinators 1 "${keys[@]}" --people ada.enrol,ben.enrol,cy.enrol --site fra=127.78.0.1 --site ams=127.78.0.2 --site par=127.78.0.3
+  sed -i "$(plain_ring_edit $admin_key)" ring.conf
   on ada ring ceremony table ring.conf --card ada.card --seat operator --listen 127.78.0.4:7400 --accept-roster >table.log 2>&1 &
   table=$!
   until_true 60 has_line 'join --site par' table.log

@@ -24,9 +24,9 @@ all_heard() {
   for device in amber basalt cobalt; do payload "$device" | has_line '"counters":{"' || return 1; done
 }
 
-# make_ring LAUNCHER: a ring with default guards that has heard its sources and is stopped.
+# make_ring LAUNCHER [OPTION]: a ring with default guards that has heard its sources and is stopped.
 make_ring() {
-  "$1" up --bits 2048 --devices 3 --threshold 2 2>"$work/up" || fail "up: $(cat "$work/up")"
+  "$1" up "${@:2}" --bits 2048 --devices 3 --threshold 2 2>"$work/up" || fail "up: $(cat "$work/up")"
   "$1" key public main >"$work/main.pem"
   until_true 30 all_heard
   "$1" down 2>"$work/down"
@@ -76,7 +76,7 @@ for ring; do
   COUNTERSIGN_HOME=$work/$ring
   case $ring in
     default)
-      make_ring "$countersign"
+      make_ring "$countersign" --machines
       survives "a default ring" 0
       ;;
     released)

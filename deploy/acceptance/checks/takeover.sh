@@ -9,7 +9,7 @@ cd "$work/step"
 
 new_cards ada bo
 cheapen ada bo
-must cs ring create --no-dealer --devices 2 --threshold 2 --heartbeat-sources 0 --coordinators 3 --people "$work/people/ada.enrol,$work/people/bo.enrol"
+must cs ring create --no-dealer --unattended --devices 2 --threshold 2 --heartbeat-sources 0 --coordinators 3 --people "$work/people/ada.enrol,$work/people/bo.enrol"
 own_process coordinator-{1,2,3}
 must cs up --one-process --wait 600
 eventually can_fail_over coordinator-{1,2,3}

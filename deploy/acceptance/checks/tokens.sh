@@ -198,7 +198,7 @@ without_token() {
 }
 
 echo "$pin" >pin
-must "$countersign" ring create --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 0
+must "$countersign" ring create --machines --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 0
 with_softhsm
 with_tpm
 with_network_token

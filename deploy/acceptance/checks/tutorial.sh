@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the commands of docs/start/tutorial.md, then those of setup/plain-trial.md and the guides that use its ring, and compares their output with the pages.
+# Runs the commands of docs/start/tutorial.md, then those of setup/trial-ring.md and the guides that use its ring, and compares their output with the pages.
 # `tutorial.sh tarball` follows the tutorial with the tarball's launcher, and CS may name any other. VERBOSE=1 shows all output, for updating a page.
 # shellcheck source=deploy/acceptance/scenarios/library.sh
 . "$(dirname "$0")/../scenarios/library.sh"
@@ -29,7 +29,7 @@ GNUPGHOME=$work follow start/tutorial.md "$launcher"
 
 cd "$work/step"
 COUNTERSIGN_HOME=$PWD/home
-follow setup/plain-trial.md "$launcher"
+follow setup/trial-ring.md "$launcher"
 secrets=$(find "$COUNTERSIGN_HOME" -name '*.card' -o -name '*.pin' -o -name 'ada*.p12')
 [ -z "$secrets" ] || fail "the ring's home holds a person's secret: $secrets"
 

@@ -27,7 +27,7 @@ signs() {
   expect 0 "$countersign" sign "$work/$1" --wait 120 2>"$work/talk"
 }
 
-expect 0 "$countersign" up --devices 4 --threshold 2 --bits 2048 --satellites 3 --disarm-after 6000 --erase-after 3600000 >/dev/null 2>&1
+expect 0 "$countersign" up --machines --devices 4 --threshold 2 --bits 2048 --satellites 3 --disarm-after 6000 --erase-after 3600000 >/dev/null 2>&1
 signs first
 say "four devices hear three heartbeat sources, ask three satellites and sign"
 

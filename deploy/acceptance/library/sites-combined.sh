@@ -1,9 +1,9 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # The variables are those of sites.sh.
 # Sourced after sites.sh by checks that start from the combined ring. That is the recommended ring of three-sites.md, with its
-# store on the host vault, a locked key, and further keys for the other guides. Each person has team.connection, and Ada has main.pem.
+# store on the host vault, and further keys for the other guides. Each person has team.connection, and Ada has main.pem.
 #
 #   packages   OpenPGP of compared files; each request's approvals unlock it
-#   code       CMS of compared files, with RSA
+#   code       the same for CMS, with RSA
 #   main       plain signatures, as in after-a-theft.md; it is unlocked after each start
 #   ca, unwrap-main   for a certificate authority and a crypto service
 for part in hosts-snapshot sites-typed sites-quick sites-softhsm sites-backups sites-release sites-recommended; do
@@ -14,7 +14,7 @@ done
 tokens_are_set_up='read -rsp' backups_are_set_up='backup seal'
 
 amend_ring_file() {
-  on user@ada "cat >keys && sed -i -e 's/name = packages, /&unlock = request, /' -e '/name = swa, /r keys' ring.conf && rm keys" <<'END'
+  on user@ada "cat >keys && sed -i -e '/name = swa, /r keys' ring.conf && rm keys" <<'END'
   { name = main, type = ed25519, unlock = arming, limits { format = raw } }
   { name = ca, type = ed25519, purposes = [ x509, crl ] }
   { name = unwrap-main, bits = 2048, purpose = unwrap }

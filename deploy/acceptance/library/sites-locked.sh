@@ -5,7 +5,7 @@
 
 amend_ring_file() { on user@ada "sed -i 's/name = main, /&unlock = arming, /' ring.conf && grep -q 'unlock = arming' ring.conf"; }
 
-# make_locked_ring [HOST...]: makes the ring of plain-ring.md, at record version 6, and further hosts that only have the package.
+# make_locked_ring [HOST...]: makes the ring of plain-ring.md, and further hosts that only have the package.
 # The key main has unlock = arming, and is open. Each person has team.connection, and Ada has main.pem. Go on with page_turn.
 make_locked_ring() {
   page_read "$page"

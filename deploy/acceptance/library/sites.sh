@@ -7,9 +7,11 @@
 . "$(dirname "${BASH_SOURCE[0]}")/hosts-page.sh"
 # shellcheck source=jit.sh
 . "$root/deploy/acceptance/library/jit.sh"
+# shellcheck source=plain-ring.sh
+. "$root/deploy/acceptance/library/plain-ring.sh"
 # shellcheck disable=SC2034 # The checks use it.
 guides=$root/deploy/docs/guides
-page=$root/deploy/docs/setup/plain-ring.md
+page=$root/deploy/acceptance/library/plain-ring.md
 
 stage() { say "-- $1: at $SECONDS s, $(cpu_seconds) s of CPU"; }
 has_dealer() { [ "${NO_DEALER:-}" != 1 ]; }
@@ -64,8 +66,9 @@ open_table() {
   has_dealer || options="${options/--bits 2048/} --no-dealer"
   follow 'card new'
   for host in ben cy dee; do send "$host" "$host.enrol" ada; done
-  begin 'ring init' ada "$options"
+  begin 'ring init' ada "$options --non-interactive"
   finish 'ring init' ada
+  plain_ring_edit "$(has_dealer && echo rsa || echo ed25519)" | on user@ada 'sed -i -f - ring.conf'
   amend_ring_file
   begin 'ceremony table' ada
   values[HASH]=$(await 'ceremony table' ada 'join --site par --plan \K\w+(?= )')

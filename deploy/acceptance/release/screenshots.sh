@@ -18,7 +18,7 @@ bash "$root/deploy/acceptance/checks/console.sh" operators
 mv "$SCREENSHOTS/operators-service.png" "$SCREENSHOTS/service-operators.png"
 
 say "a ring with a CA, while its machines still approve everything"
-cs up --one-process --bits 2048 --wait 300
+cs up --machines --one-process --bits 2048 --wait 300
 cat >keys.conf <<'END'
 version = 2, ring = example, lead = amber
 keys = [ { name = ca, purposes = [ x509, crl ], bits = 2048, threshold = 3, quorum = 2 } ]

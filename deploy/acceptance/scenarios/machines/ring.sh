@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154
-# The ring of 'up' exists as a whole or not at all, and anybody can check how it was made.
+# The ring of 'up --machines' exists as a whole or not at all, and anybody can check how it was made.
 rings=$COUNTERSIGN_HOME/rings
-up=(up --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 1 --wait 600)
+up=(up --machines --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 1 --wait 600)
 private_files() { find "$rings" -name '*.pem' -o -name '*.p12' -o -name '*.pin' -o -name secrets; }
 is_gone() { [ -z "$(processes_of_ring)" ]; }
 

@@ -2,7 +2,7 @@
 # Stock tools accept record 0, and the certificates of the ceremony and of later days. The ring locks a key, renews itself and rehearses.
 new_cards ada bo cy
 cheapen ada bo cy
-must cs up --no-dealer --one-process --devices 3 --threshold 2 --heartbeat-sources 1 --people "$people/ada.enrol,$people/bo.enrol,$people/cy.enrol" --wait 600
+must cs up --unattended --no-dealer --one-process --devices 3 --threshold 2 --heartbeat-sources 1 --people "$people/ada.enrol,$people/bo.enrol,$people/cy.enrol" --wait 600
 share_connection
 keep_public_key
 cs key public swa >"$work/swa-key.pem"

@@ -3,8 +3,8 @@
 use_postgres
 use_softhsm
 database=(--database-url "$db_url" --database-password-file "$db_password")
-says 1 --database-password-file cs up --coordinators 3 --database-url "$db_url"
-says 1 'neither may be lost' cs up --coordinators 2 "${database[@]}"
+says 1 --database-password-file cs up --machines --coordinators 3 --database-url "$db_url"
+says 1 'neither may be lost' cs up --machines --coordinators 2 "${database[@]}"
 
 # With a prime that is 1 modulo 4, the key has the family 'plain'.
 until must openssl genrsa -out own.key 3072 && primes_of own.key | has_line '[159d]$'; do :; done
@@ -13,7 +13,7 @@ echo 'open barley' >wrong
 must openssl pkcs8 -topk8 -v2 aes-256-cbc -in own.key -passout file:passphrase -out own.enc
 # not_imported FILE PATTERN [OPTION...]
 not_imported() {
-  says 1 "$2" cs ring create --ring bad --bits 2048 --threshold 2 --devices 2 --import-key "$1" "${@:3}"
+  says 1 "$2" cs ring create --machines --ring bad --bits 2048 --threshold 2 --devices 2 --import-key "$1" "${@:3}"
   lacks said 'internal error'
   absent "$COUNTERSIGN_HOME/rings/bad"
 }
@@ -35,7 +35,7 @@ not_imported wrong import:form
 not_imported nothing-here 'does not exist'
 not_imported inconsistent.key import:private-exponent
 
-JAVA_TOOL_OPTIONS=$COUNTERSIGN_CLIENT_OPTS must "$countersign" ring create --bits 2048 --devices 2 --threshold 2 --heartbeat-sources 1 --coordinators 3 "${database[@]}" \
+JAVA_TOOL_OPTIONS=$COUNTERSIGN_CLIENT_OPTS must "$countersign" ring create --machines --bits 2048 --devices 2 --threshold 2 --heartbeat-sources 1 --coordinators 3 "${database[@]}" \
   --import-key own.enc --import-passphrase-file passphrase
 own_process coordinator-{1,2,3}
 must cs up --one-process --wait 600

@@ -2,7 +2,7 @@
 # Makes the ring. $work gets each key's public key KEY.pem, OpenPGP keys KEY.asc, and certificates KEY.crt under root.pem.
 new_cards pia ravi
 cheapen pia ravi
-must cs up --one-process --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 0 --wait 600
+must cs up --machines --one-process --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 0 --wait 600
 must cs member add "$people"/{pia,ravi}.enrol --device all --no-key --accept-enrolments --wait "$limit"
 machines='threshold = 2, quorum = 2, agents = [ agents-amber, agents-basalt, agents-cobalt ]'
 cat >keys.conf <<END

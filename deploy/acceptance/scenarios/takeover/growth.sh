@@ -2,7 +2,7 @@
 # The only coordinator's half-approved request is finished by one that was added later.
 new_cards ada bo cy
 cheapen ada bo cy
-must cs up --no-dealer --record-version 6 --one-process --devices 3 --threshold 2 --heartbeat-sources 1 --people "$people/ada.enrol,$people/bo.enrol,$people/cy.enrol" --wait 600
+must cs up --unattended --no-dealer --one-process --devices 3 --threshold 2 --heartbeat-sources 1 --people "$people/ada.enrol,$people/bo.enrol,$people/cy.enrol" --wait 600
 share_connection
 keep_public_key
 approved key add ca --type ed25519 --purpose x509,crl --unlock file --yes
