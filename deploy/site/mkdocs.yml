@@ -38,8 +38,7 @@ nav:
   - Set up:
       - guides/three-sites.md
       - setup/recommended-ring.md
-      - setup/plain-ring.md
-      - setup/plain-trial.md
+      - setup/trial-ring.md
       - setup/planning.md
       - setup/installing.md
       - setup/containers.md
