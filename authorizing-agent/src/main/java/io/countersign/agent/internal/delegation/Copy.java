@@ -64,7 +64,7 @@ record Copy(
     }
   }
 
-  /** The stored form of a copy that is not split, which release 0.2.0 reads too. */
+  /** The stored form of a copy that is not split. */
   record Version1(
       int v,
       String principal,

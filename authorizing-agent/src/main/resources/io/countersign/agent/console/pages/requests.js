@@ -2,7 +2,7 @@
 import { HEAD, line, who } from '../core/csv.js';
 import { pages, queryOf, search, titleOf } from '../core/history.js';
 import { dateTime, h, safeText } from '../ui/dom.js';
-import { badge, button, card, empty, errorNotice, field, form, notice, pageHead, table } from '../ui/parts.js';
+import { badge, button, card, empty, errorNotice, field, form, pageHead, table } from '../ui/parts.js';
 import { refusalLine } from './context.js';
 import { exportButtons } from './export.js';
 import { fileLine } from './file.js';

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /**
  * The event-sourced actor that counts the approved requests of each substitution with a count, so
  * that one that is used up is no longer offered. Only the node that holds the key enforces and logs
- * the count. The events have a persistence id of their own, which release 0.2.0 never replays.
+ * the count. The events have a persistence id of their own.
  */
 public final class DelegationUses
     extends EventSourcedBehavior<

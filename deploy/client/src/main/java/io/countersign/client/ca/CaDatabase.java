@@ -200,7 +200,7 @@ final class CaDatabase {
       throw new ClientException(
           e.code(),
           NOT_FOUND,
-          "the coordinator keeps no CA database for key %s (%s): upgrade it"
+          "the coordinator keeps no CA database for key %s (%s): see 'countersign status'"
               .formatted(key.name(), e.getMessage()));
     }
   }
