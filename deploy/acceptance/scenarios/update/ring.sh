@@ -38,3 +38,4 @@ must cs sign "$work/invoice" --grant --evidence
 
 # This build's client works with the released ring.
 says '[45]' 'is accepted' "$countersign" sign "$(document)" --note 'Release 2.4' --wait 0
+must json 'all(.findings[]; .cause != "node-too-old")' "$countersign" status
