@@ -40,7 +40,7 @@ set_up() {
   approve_public_files
   follow 'countersign status'
   on user@ada 'countersign ring protections --format json' >"$work/protections"
-  jq -e '[.protections[].state] | unique == ["choice", "has"]' "$work/protections" >/dev/null || fail "not every protection: $(cat "$work/protections")"
+  jq -e '[.protections[].state] | unique == ["has"]' "$work/protections" >/dev/null || fail "not every protection: $(cat "$work/protections")"
   stage "$(count_until 'approve IDS') commands and two rounds of approvals have set up the ring"
 }
 

@@ -30,6 +30,7 @@ for line in "${advised[@]}"; do
 done
 
 eventually lacks_nothing
+[[ " $(names_of has) " == *' release-keys-locked '* ]] || fail "$(cat view.json)"
 [ "$(names_of unavailable)" = 'admin-key-without-dealer append-only-stores renewing-backups' ] || fail "$(cat view.json)"
 must json '.lackingProtections == []' cs status
 says 0 'has all the protections that it can get' at ada ring protections
@@ -39,7 +40,8 @@ id=$(ask sign "$file" --key sshsig --as sshsig)
 for name in ada bo; do must at $name approve "$id" --document "$file" --yes; done
 must cs sign "$file" --key sshsig --as sshsig --wait "$limit"
 
-# The later steps sign under a grant, which a key that is always compared does not take.
+# The later steps sign under a grant, which a key that is always compared, or locked, does not take.
 approved key limits main --clear all --yes
+approved key settings main --unlock file --yes
 approved request grant --key main --count 500 --valid-for 1d
 signs --grant

@@ -16,6 +16,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord.PartyEntry;
 import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
+import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.evidence.internal.oidc.JobCredential;
 import io.countersign.protocol.internal.backup.CopyEntries;
@@ -138,8 +139,7 @@ public final class ProtectingOperator {
     Map<String, String> options = call.options();
     String first = call.operands().stream().findFirst().orElse("");
     switch (call.command()) {
-      case "ring upgrade" ->
-          people.upgrade(ring, Integer.parseInt(options.getOrDefault("--record-version", "")));
+      case "ring upgrade" -> people.upgrade(ring, Versions.RECORDS);
       case "member add" -> handOver();
       case "member revoke" -> take(RingChange.of(ring).revoke(first));
       case "member add-requester" -> restrictJobs(call);
@@ -149,6 +149,7 @@ public final class ProtectingOperator {
             FurtherKey.of(ring, first, Purposes.DOCUMENT)
                 .addedTo(made, ring, PEOPLE, made.identity(TestRing.REQUESTER)));
         limit(first, options);
+        custody(all -> all.withUnlock(first, Custody.Storage.REQUEST));
       }
       case "key limits" -> limit(first, options);
       case "key settings" ->
@@ -181,7 +182,7 @@ public final class ProtectingOperator {
         all -> all.with(new AccessPolicy.Requester(requester, old.person(), sorted, old.oidc())));
   }
 
-  void limit(String key, Map<String, String> options) {
+  public void limit(String key, Map<String, String> options) {
     Map<String, Integer> bounds = new HashMap<>(ring.policy().limits(key).bounds());
     Map.of("--as", Bound.FORMAT, "--compare", Bound.COMPARE)
         .forEach((option, bound) ->

@@ -28,6 +28,7 @@ public final class TestReports {
   private final Map<String, String> builds = new HashMap<>();
   private final List<String> unread = new ArrayList<>();
   private final List<BlockedRequest> blockedRequests = new ArrayList<>();
+  private final List<LiveGrant> grants = new ArrayList<>();
   private String coordinator = "hub";
   private Optional<Signs> signs = Optional.empty();
 
@@ -87,6 +88,11 @@ public final class TestReports {
 
   public TestReports blockedRequest(BlockedRequest request) {
     blockedRequests.add(request);
+    return this;
+  }
+
+  public TestReports grant(String key) {
+    grants.add(new LiveGrant("id", "pipeline", key, 0, 10, 0));
     return this;
   }
 
@@ -151,7 +157,7 @@ public final class TestReports {
                 signs,
                 unread,
                 builds,
-                Oversight.NONE.with(blockedRequests))),
+                new Oversight(grants, List.of(), blockedRequests))),
         List.of());
   }
 

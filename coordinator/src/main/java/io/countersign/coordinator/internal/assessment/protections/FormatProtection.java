@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.evidence.internal.request.Rebuilders;
@@ -61,15 +62,35 @@ final class FormatProtection {
         .filter(key -> !key.deleted() && key.record().purposes().contains(Purposes.DOCUMENT));
   }
 
+  /**
+   * Returns true if a key's limits state a comparison that allows unattended signing. A key whose
+   * limits state none has {@code digests} too, but nobody chose that.
+   */
+  static boolean isChosenUnattended(Ring ring, Ring.KeySet key) {
+    AccessPolicy.Limits limits = ring.policy().limits(key.name());
+    return Bound.COMPARE.in(limits).isPresent()
+        && FileLimits.of(limits)
+            .filter(one -> one.compare() != RecommendedRing.COMPARE)
+            .isPresent();
+  }
+
   Protection find() {
     if (documentKeys(ring).findAny().isEmpty()) {
       return Kind.LIMITED_KEYS.notApplicable(NO_KEYS);
     }
-    List<Ring.KeySet> unlimited =
+    List<Ring.KeySet> uncompared =
         documentKeys(ring)
             .filter(
                 key -> limit(key).filter(one -> one.compare() == RecommendedRing.COMPARE).isEmpty())
             .toList();
+    List<Ring.KeySet> unlimited =
+        uncompared.stream().filter(key -> !isChosenUnattended(ring, key)).toList();
+    if (unlimited.isEmpty() && !uncompared.isEmpty()) {
+      return Kind.LIMITED_KEYS.without(
+          Protection.State.CHOICE,
+          uncompared.stream().map(Ring.KeySet::name).toList(),
+          "their limits were chosen so that they can sign unattended");
+    }
     List<String> clauses = new ArrayList<>();
     for (Ring.KeySet key : unlimited) {
       planLimit(key);

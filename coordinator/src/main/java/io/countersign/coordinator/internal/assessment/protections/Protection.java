@@ -37,7 +37,7 @@ public record Protection(
     UNAVAILABLE,
     /** The ring has nothing that it would protect. */
     NOT_APPLICABLE,
-    /** It has a price, so a ring may well go without. */
+    /** The ring goes without for a reason, such as a key that signs unattended. */
     CHOICE;
 
     @JsonValue
@@ -50,7 +50,7 @@ public record Protection(
   enum Kind {
     NEWEST_RECORDS(
         "Newest records",
-        "approvals do not state what was compared, no key can be limited to formats, and no backup renews itself"),
+        "no card can pause signing, approvals do not state what was compared, no key can be limited to formats, and no backup renews itself"),
     PEOPLE_APPROVE(
         "People approve", "whoever takes over a requester gets signatures that nobody has seen"),
     ADMIN_KEY_WITHOUT_DEALER(
@@ -81,7 +81,7 @@ public record Protection(
         "a thief has unlimited time to collect enough shares"),
     RELEASE_KEYS_LOCKED(
         "Release keys locked",
-        "whoever takes over enough devices can sign without any approver's card");
+        "whoever takes over enough devices, or copies their disks, can sign without any approver's card");
 
     private final String title;
     private final String risk;

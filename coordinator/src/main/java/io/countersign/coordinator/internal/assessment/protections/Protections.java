@@ -14,6 +14,7 @@ import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.util.ArrayList;
@@ -55,14 +56,14 @@ public record Protections(String ring, long record, List<Protection> protections
             new FormatProtection(facts, groupsByKey).find(),
             CiProtection.of(ring),
             adminLock(ring),
+            LockProtection.of(facts),
             isOnline
                 ? new SiteProtection(facts).find()
                 : Kind.SURVIVES_SITE_LOSS.has("any majority of the laptops can sign"),
             isOnline ? hosts.stores() : Kind.APPEND_ONLY_STORES.notApplicable(OFFLINE),
             isOnline ? hosts.backups() : Kind.RENEWING_BACKUPS.notApplicable(OFFLINE),
             hosts.tokens(),
-            isOnline ? refresh(ring) : Kind.REGULAR_REFRESH.notApplicable(OFFLINE),
-            releaseLocks(ring)));
+            isOnline ? refresh(ring) : Kind.REGULAR_REFRESH.notApplicable(OFFLINE)));
   }
 
   /** Returns the names of the protections that the ring lacks and can get. */
@@ -75,7 +76,7 @@ public record Protections(String ring, long record, List<Protection> protections
 
   /** Checks that the ring's configuration has the recommended record version. */
   private static Protection records(Ring ring) {
-    if (ring.formatVersion() >= RecommendedRing.VERSION.records()) {
+    if (ring.formatVersion() >= Versions.RECORDS) {
       return Kind.NEWEST_RECORDS.has("");
     }
     return Kind.NEWEST_RECORDS.of(
@@ -244,24 +245,6 @@ public record Protections(String ring, long record, List<Protection> protections
 
   private static boolean isResharable(Ring.KeySet key) {
     return key.sharing(SigningMode.PARALLEL).isPresent();
-  }
-
-  /**
-   * Reports whether the keys that sign files are locked. That is a choice, since lost cards can
-   * then lose a key.
-   */
-  private static Protection releaseLocks(Ring ring) {
-    List<String> all = FormatProtection.documentKeys(ring).map(Ring.KeySet::name).toList();
-    List<String> open = all.stream().filter(key -> !ring.policy().custody().isLocked(key)).toList();
-    if (all.isEmpty()) {
-      return Kind.RELEASE_KEYS_LOCKED.notApplicable(FormatProtection.NO_KEYS);
-    }
-    return open.isEmpty()
-        ? Kind.RELEASE_KEYS_LOCKED.has("")
-        : Kind.RELEASE_KEYS_LOCKED.without(
-            State.CHOICE,
-            open,
-            "'countersign key settings KEY --unlock request' locks a key, but too many lost cards then lose it despite its backups");
   }
 
   private static List<Ring.KeySet> keys(Ring ring) {

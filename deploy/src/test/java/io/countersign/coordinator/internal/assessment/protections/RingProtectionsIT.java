@@ -13,6 +13,7 @@ import io.countersign.coordinator.internal.assessment.findings.StoreFindings;
 import io.countersign.coordinator.internal.assessment.protections.Protection.State;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.MachineRule;
+import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.internal.backup.RenewalReport;
 import io.countersign.protocol.internal.node.DeviceToken;
@@ -25,12 +26,14 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The view of a ring's protections, and that its steps work in their order. */
 class RingProtectionsIT {
   private static final String GITHUB = "https://token.actions.githubusercontent.com";
   private static final String GITLAB = "https://gitlab.com";
+  private static final String LOCKED = "release-keys-locked";
   private static final List<Set<String>> USES =
       List.of(Set.of(), Set.of("cms"), Set.of("raw", "openpgp"));
   private static final List<Map.Entry<String, Map<String, String>>> JOBS =
@@ -70,11 +73,15 @@ class RingProtectionsIT {
         .allMatch(one -> !one.lacking().isEmpty() && !one.risk().isEmpty());
 
     operator.followAll();
+    if (number % 2 != 0) {
+      assertThat(inState(State.LACKS)).as("once people approve").containsExactly(LOCKED);
+      operator.followAll();
+    }
 
     assertThat(inState(State.LACKS)).isEmpty();
     assertThat(inState(State.UNKNOWN)).isEmpty();
     assertThat(inState(State.UNAVAILABLE)).containsExactly("admin-key-without-dealer");
-    assertThat(inState(State.CHOICE)).containsExactly("release-keys-locked");
+    assertThat(inState(State.CHOICE)).isEmpty();
     assertThat(operator.view().protections()).allMatch(one -> one.steps().isEmpty());
     assertThat(operator.ring.policy().limits())
         .map(limits -> FileLimits.of(limits).orElseThrow().group().label())
@@ -83,6 +90,7 @@ class RingProtectionsIT {
 
   @Test
   void aRingOnOneMachineGetsAllButAStore() throws Exception {
+    operator.handOver();
     operator.followAll();
 
     assertThat(inState(State.LACKS)).isEmpty();
@@ -93,7 +101,8 @@ class RingProtectionsIT {
 
   @Test
   void whatNobodyReportsIsUnknown() throws Exception {
-    operator.spread().followAll();
+    operator.spread().handOver();
+    operator.followAll();
 
     operator.receiptText = RenewalReport::stored;
     assertThat(inState(State.UNKNOWN)).containsExactly("append-only-stores");
@@ -109,7 +118,8 @@ class RingProtectionsIT {
 
   @Test
   void aPlainStoreLacks() throws Exception {
-    operator.spread().followAll();
+    operator.spread().handOver();
+    operator.followAll();
     operator.isStorePlain = true;
 
     assertThat(operator.view().lacking()).containsExactly("append-only-stores");
@@ -172,6 +182,47 @@ class RingProtectionsIT {
         .containsEntry("--revoke", String.join(",", people.lacking()));
     assertThat(operator.row("limited-keys").steps().get(0).condition())
         .contains("only as GROUP", "can do without machine " + machine);
+  }
+
+  @Test
+  void onlyAKeyOfPeopleWithASpareCardLacksALock() {
+    staysUnlocked("machines approve");
+
+    operator.handOver();
+    assertThat(operator.row(LOCKED).state()).isEqualTo(State.LACKS);
+    assertThat(operator.row(LOCKED).steps())
+        .map(Step::line)
+        .containsExactly("countersign key settings main --unlock request");
+
+    operator.people.take(operator.ring, RingChange.of(operator.ring).revoke("cy"));
+    staysUnlocked("no spare card");
+  }
+
+  @Test
+  void aKeyUnderAGrantLacksNoLock() {
+    operator.handOver();
+    operator.reports.grant(TestRing.MAIN);
+
+    staysUnlocked("under a grant");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"digests, CHOICE", "optional, CHOICE", "'', LACKS"})
+  void onlyAComparisonThatWasChosenCountsAsUnattended(String compare, State state) {
+    operator.handOver();
+    operator.people.upgrade(operator.ring, 6);
+    operator.limit(
+        TestRing.MAIN,
+        compare.isEmpty() ? Map.of("--as", "raw") : Map.of("--as", "raw", "--compare", compare));
+
+    assertThat(inState(state)).contains("limited-keys", LOCKED);
+  }
+
+  private void staysUnlocked(String reason) {
+    Protection row = operator.row(LOCKED);
+    assertThat(row.state()).isEqualTo(State.CHOICE);
+    assertThat(row.text()).contains(reason);
+    assertThat(row.steps()).isEmpty();
   }
 
   @Test
