@@ -68,8 +68,27 @@ class AssessmentIT {
     people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
   }
 
+  /** Leaves out the advice to upgrade, which each of these older rings gets. */
+  private static Assessment ofOlderRing(Facts facts) {
+    Assessment all = Assessment.of(facts);
+    return new Assessment(
+        all.margins(),
+        all.findings().stream().filter(one -> !one.has(FindingCause.RING_OUTDATED)).toList(),
+        all.parties(),
+        all.sites());
+  }
+
+  @Test
+  void anOlderRingOnOneMachineIsToldToUpgrade() {
+    assertThat(Assessment.of(reports.facts()).findings())
+        .map(AssessmentIT::commands)
+        .containsExactly(List.of("ring upgrade"));
+    people.upgrade(ring, 6);
+    assertThat(Assessment.of(reports.facts()).findings()).isEmpty();
+  }
+
   private Assessment assessment() {
-    Assessment found = Assessment.of(reports.facts());
+    Assessment found = ofOlderRing(reports.facts());
     found.findings().stream()
         .flatMap(finding -> finding.cure().stream())
         .filter(step -> !step.command().isEmpty())
@@ -583,10 +602,10 @@ class AssessmentIT {
       change.policy(all -> all.with(new AccessPolicy.Machine(name, List.of(admin, rule), "")));
     }
     signer.take(machines, change);
-    assertThat(Assessment.of(new TestReports(machines).facts()).findings()).isEmpty();
+    assertThat(ofOlderRing(new TestReports(machines).facts()).findings()).isEmpty();
 
     signer.take(machines, RingChange.of(machines).revoke(TestRing.VISITOR));
-    assertThat(Assessment.of(new TestReports(machines).facts()).findings())
+    assertThat(ofOlderRing(new TestReports(machines).facts()).findings())
         .extracting(Finding::cause)
         .containsExactly("no-quorum");
   }
@@ -647,7 +666,7 @@ class AssessmentIT {
     Facts before = reports.facts();
     backUp("device-1", "ada", "bo");
 
-    Assessment found = Assessment.of(before);
+    Assessment found = ofOlderRing(before);
     assertThat(found.margins()).isEmpty();
     assertThat(found.findings()).extracting(Finding::cause).containsExactly("coordinator-behind");
   }

@@ -5,40 +5,34 @@ import io.countersign.coordinator.internal.assessment.Finding.State;
 import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.cures.Cures;
 import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts;
-import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.custody.ContinuityKeys;
 import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
 import io.countersign.protocol.internal.record.SafeDefaults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Advises {@code ring upgrade} in {@code status} if the ring's configuration has an older record
- * version, and lists the protections that it lacks. A trial ring on one machine gets no advice.
+ * version, and lists the protections that it lacks.
  */
 public final class UpgradeFindings {
   public static final String ALL_UPGRADED = "all nodes and clients run this release";
 
-  private static final Pattern LOOPBACK =
-      Pattern.compile("(127\\.[0-9.]+|localhost|\\[::1]):[0-9]+");
-
   private UpgradeFindings() {}
 
   public static Optional<Finding> of(Ring ring) {
-    if (ring.formatVersion() >= ChosenVersion.LATEST.records()
-        || ring.inForce(Role.DEVICE).stream()
-            .allMatch(device -> LOOPBACK.matcher(device.address()).matches())) {
+    if (ring.formatVersion() >= Versions.RECORDS) {
       return Optional.empty();
     }
-    List<String> command = options(ring);
-    List<String> lacks = new ArrayList<>();
+    List<String> command = new ArrayList<>(options(ring));
+    List<String> lacks = new ArrayList<>(List.of("no card can pause signing"));
     if (!Feature.SURVIVAL_PROOFS.in(ring.formatVersion())) {
       lacks.add("no card can replace a lost requester");
       lacks.add("nothing proves before a removal that those who remain suffice");
@@ -65,26 +59,21 @@ public final class UpgradeFindings {
             FindingCause.RING_OUTDATED,
             "ring " + ring.name(),
             State.ADVICE,
-            String.join(", ", lacks),
+            "its records have version %d, so %s"
+                .formatted(ring.formatVersion(), String.join(", ", lacks)),
             Cures.run("ring upgrade", command)
                 .administered()
                 .onlyIf(String.join(", and ", conditions))));
   }
 
-  /** Returns a new list of the options that move a ring to the newest records. */
+  /** Returns the options of {@code ring upgrade} for the nodes that report to no coordinator. */
   public static List<String> options(Ring ring) {
     String unreported =
         Stream.of(Role.HEARTBEAT, Role.SATELLITE, Role.SERVICE)
             .flatMap(role -> ring.inForce(role).stream())
             .map(Ring.Party::name)
             .collect(Collectors.joining(","));
-    List<String> options =
-        new ArrayList<>(
-            List.of("--record-version", Integer.toString(ChosenVersion.LATEST.records())));
-    if (!unreported.isEmpty()) {
-      options.addAll(List.of("--confirm", unreported));
-    }
-    return options;
+    return unreported.isEmpty() ? List.of() : List.of("--confirm", unreported);
   }
 
   /**

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.RingChange;
-import io.countersign.protocol.evidence.RingRecord.PartyEntry;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
@@ -13,31 +11,11 @@ import org.junit.jupiter.api.Test;
 
 class UpgradeFindingsTest {
   @Test
-  void advisesARingOnSeveralMachinesUntilItIsUpgraded() {
+  void advisesARingUntilItIsUpgraded() {
     TestRing made = TestRing.shared(2, 3);
     TestPeople people = new TestPeople(made);
     Ring ring = made.freshRing();
     TestPurposes.revise(made, ring, false, "x509", "crl");
-    assertThat(UpgradeFindings.of(ring)).isEmpty();
-
-    PartyEntry was =
-        ring.record().parties().stream()
-            .filter(party -> party.name().equals("device-1"))
-            .findFirst()
-            .orElseThrow();
-    people.take(
-        ring,
-        RingChange.of(ring)
-            .put(
-                new PartyEntry(
-                    was.name(),
-                    was.role(),
-                    "fra.example:7100",
-                    was.identity(),
-                    was.agreement(),
-                    was.tls(),
-                    "",
-                    false)));
     assertThat(UpgradeFindings.of(ring).orElseThrow().sentence())
         .contains("stolen disk", "countersign ring upgrade")
         .doesNotContain("key swa");
@@ -46,8 +24,8 @@ class UpgradeFindingsTest {
     Finding atFive = UpgradeFindings.of(ring).orElseThrow();
     assertThat(atFive.state()).isEqualTo(Finding.State.ADVICE);
     assertThat(atFive.sentence())
-        .contains("what was compared", "ring upgrade --record-version 6")
-        .doesNotContain("stolen disk", "lost requester");
+        .contains("version 5", "what was compared", "ring upgrade")
+        .doesNotContain("stolen disk", "lost requester", "--record-version");
 
     String name = ring.agentsOf("device-1").get(0).name();
     assertThat(UpgradeFindings.of(ring).orElseThrow().sentence())
