@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A ring made by the release, whose first record is longer than 1 MiB, is changed by records of version 2: only once every node reads them,
-# with keys that need several records, and so that absent nodes, terminals, evidence and audits follow. Of its 12 devices three run.
+# A ring made by release 0.1.0, whose first record is longer than 1 MiB, renews its cards before any upgrade. It then gets keys that need
+# several records, and absent nodes, terminals, evidence and audits follow. At last it upgrades. Of its 12 devices three run.
 . "$(dirname "$0")/../lib.sh"
 released="${RELEASES:?name the directory of the built releases}/0.1.0/deploy/bin/countersign"
 ring="$COUNTERSIGN_HOME/rings/local"
@@ -30,6 +30,7 @@ coordinators = [ { name = coordinator, address = "127.0.0.1:$((first + 14))", ap
 requesters = [ operator ]
 keys = [
   { name = swa, purpose = admin, $small }
+  { name = small, purpose = document, $small }
   $(large_keys main)
 ]
 END
@@ -56,39 +57,33 @@ stop() {
   kill "${pid[$1]}"
   wait "${pid[$1]}" || true
 }
-reads() { "$countersign" ring formats | has_line -E "^  $1 +reads up to $2 \(reported\)"; }
-for node in coordinator amber basalt; do start "$countersign" "$node"; done
-start "$released" quay
-until_true 180 reads quay 1
-for node in amber basalt; do until_true 180 reads "$node" 5; done
+for node in coordinator amber basalt quay; do start "$countersign" "$node"; done
+echo "an early document" >"$work/early"
+until_true 180 "$countersign" sign "$work/early" --key small --wait 60
 
-# 1. Nothing is signed or dealt while a node is older or unknown.
-expect 5 "$countersign" member revoke d12 2>"$work/said.log"
-said 'cannot read them: quay\.'
-said 'can read them: cobalt, d4, .*d11\.'
-expect 5 "$countersign" key add "$work/keys.conf" 2>"$work/said.log"
+# 1. No change fits into a record of version 1. Only a renewal need not wait for the upgrade.
+expect 3 "$countersign" member revoke d12 2>"$work/said.log"
+said "has version 1: run 'countersign ring upgrade'"
+expect 3 "$countersign" key add "$work/keys.conf" 2>"$work/said.log"
 [ -z "$(find "$nodes" -name 'bulk-*')" ] || fail "shares were dealt"
-say "refused while the agents' node runs the release and ten devices are silent"
-
-stop quay
-start "$countersign" quay
-until_true 180 reads quay 5
-expect 0 "$countersign" ring formats --confirm "$(IFS=, && echo "cobalt,${idle[*]}")" >/dev/null
+expect 0 "$countersign" ring renew --all --days 900 --wait 180 2>"$work/said.log"
+said 'record 1 of ring local is active'
+say "a revocation and new keys were refused, and the cards were renewed"
 
 # 2. New keys arrive in two records; the next change is one small record; both commands can be repeated.
 expect 0 "$countersign" key add "$work/keys.conf" --wait 180 2>"$work/said.log"
-said 'record 1 and 1 more have to be approved'
+said 'record 2 and 1 more have to be approved'
 expect 0 "$countersign" key add "$work/keys.conf" 2>"$work/said.log"
-said 'record 2 of ring local already has this'
-is_revoked() { "$countersign" member revoke d12 --wait 5 || [ -f "$ring/client/records/000003.jws" ]; }
+said 'record 3 of ring local already has this'
+is_revoked() { "$countersign" member revoke d12 --wait 5 || [ -f "$ring/client/records/000004.jws" ]; }
 until_true 180 is_revoked
-[ "$(wc -c <"$ring/client/records/000003.jws")" -lt 8192 ] || fail "the revocation is not small"
+[ "$(wc -c <"$ring/client/records/000004.jws")" -lt 8192 ] || fail "the revocation is not small"
 # It stays pending, because the absent devices are enough for the 7-of-12 keys.
 expect 4 "$countersign" member revoke d12 --wait 1 2>"$work/said.log"
-said 'record 3 of ring local \(is active\|already has this\)'
+said 'record 4 of ring local \(is active\|already has this\)'
 said 'key main could still sign without this change'
-[ ! -e "$ring/client/records/000004.jws" ] || fail "a repeated command made a record"
-say "four keys in two records, a revocation in $(wc -c <"$ring/client/records/000003.jws") bytes; repeated, neither makes a record"
+[ ! -e "$ring/client/records/000005.jws" ] || fail "a repeated command made a record"
+say "four keys in two records, a revocation in $(wc -c <"$ring/client/records/000004.jws") bytes; repeated, neither makes a record"
 
 # 3. A device that was absent catches up and signs with a new key; evidence and its log are verified offline.
 stop basalt
@@ -100,11 +95,18 @@ expect 0 "$countersign" audit verify "$nodes/cobalt" --witness "$nodes/coordinat
 say "the absent device caught up and signed; evidence and log are sound"
 
 # 4. Terminals that still have record 0: one takes the files, at the other a person approves for a new key without any further step.
-COUNTERSIGN_HOME="$work/offline" expect 0 "$countersign" ring take "$ring"/client/records/00000[123].jws 2>"$work/said.log"
-said 'record 3 of ring local'
+COUNTERSIGN_HOME="$work/offline" expect 0 "$countersign" ring take "$ring"/client/records/00000[1234].jws 2>"$work/said.log"
+said 'record 4 of ring local'
 # The key needs seven devices and two run, so the request stays open.
 ! "$countersign" sign "$work/document" --key bulk -o "$work/pending.sig" --wait 1 >"$work/said.log" 2>&1 || fail "two devices signed"
 id=$(sed -n 's/^request \([0-9a-f]*\) is accepted$/\1/p' "$work/said.log")
 COUNTERSIGN_HOME="$work/approver" expect 0 "$countersign" approve "$id" --yes \
   --card "$nodes/quay/keys/d4-1.p12" --pin-file "$nodes/quay/keys/d4-1.pin" >"$work/said.log" 2>&1
 say "a terminal took the records from files, and an approver's fetched them by itself"
+
+# 5. The upgrade waits until every node is known to read the newest records.
+expect 5 "$countersign" ring upgrade --yes 2>"$work/said.log"
+said 'can read them: .*d4, .*d11\.'
+expect 0 "$countersign" ring upgrade --yes --confirm "$(IFS=, && echo "basalt,${idle[*]:0:8}")" --wait 180 2>"$work/said.log"
+expect 0 "$countersign" sign "$work/document" --key release -o "$work/upgraded.sig" --wait 180 >"$work/said.log" 2>&1
+say "the ring upgraded once its absent devices were confirmed, and signed"

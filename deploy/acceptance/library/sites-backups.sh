@@ -87,7 +87,7 @@ lose_and_restore() {
 
 confirm_restore() {
   change 'restore confirm'
-  ! has_line upgrade-records "$(output 'restore confirm' ada)" || fail "the new shares leave the lost disk useful"
+  ! has_line 'stolen copy of a device useful' "$(output 'restore confirm' ada)" || fail "the new shares leave the lost disk useful"
   await_renewed
 }
 

@@ -2,7 +2,6 @@
 # A local ring signs what projects ship, and stock verifiers judge the results. Each step needs only the step 'ring'.
 #
 # Machines approve for the keys main, built, tsa and ed, which is Ed25519. Two people approve for granted, and for release, which their cards lock.
-# The steps 'rebuilders', 'limited', 'refresh' and 'import-ed25519' are last, because they upgrade the ring.
 steps=(
   ring
   packages

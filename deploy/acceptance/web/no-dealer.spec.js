@@ -46,7 +46,6 @@ try {
   for (const name of ['Ring', 'History']) await uma.page.getByRole('navigation').getByRole('link', { name }).click();
   await uma.page.getByRole('main').getByText(/veto/).filter({ visible: true }).first().waitFor();
 
-  await approved('ring', 'upgrade', '--record-version', '6', '--yes');
   mkdirSync('dist/docs', { recursive: true });
   writeFileSync('dist/app.tar', Buffer.alloc(2 << 20));
   writeFileSync('dist/docs/notes.txt', 'Uploads are now faster.\n');

@@ -1,6 +1,5 @@
 # shellcheck shell=bash disable=SC2154
 # The only requester loses its files. One command with Fay's card brings it back, and a copy from before is told that it is old.
-approved ring upgrade --confirm vault-1,vault-2,console-1,console-2
 mkdir -p old/rings/team
 mv "$COUNTERSIGN_HOME/rings/team/client" old/rings/team
 says 1 'countersign node replace --local --card CARD' cs status

@@ -7,6 +7,5 @@ soon '[12]' "resharing of key main: stands still.*countersign key unlock main" c
 for name in ada fay; do says 0 'nothing is signed' at $name approve "$id" --yes; done
 says 0 'key main is in epoch' cs key refresh main --wait "$limit"
 has said 'signed receipts'
-says 0 'writes records of version 4' cs ring formats
 must compgen -G "$nodes/dolomite/shares/*.continuity"
 [ "$(copy_yields dolomite)" = nightly ] || fail "a copy of dolomite yields '$(copy_yields dolomite)'"

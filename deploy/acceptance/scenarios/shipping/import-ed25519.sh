@@ -11,7 +11,6 @@ owner --export >old.gpg
 owner --armor --export-secret-keys >gpg.key
 gpgconf --kill all
 
-finished ring upgrade --record-version 6 --yes
 says 1 'import:passphrase)' cs key add from-gpg --import gpg.key --import-passphrase-file wrong
 like="purpose = document, type = ed25519, threshold = 2, quorum = 2, agents = [ agents-amber, agents-basalt, agents-cobalt ], import-passphrase-file = \"$PWD/passphrase\""
 cat >keys.conf <<END

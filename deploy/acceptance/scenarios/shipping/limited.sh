@@ -5,8 +5,6 @@ for name in app lib; do echo "the $name" >dist/$name.tar; done
 for format in sshsig openpgp; do must cs sign dist/app.tar --as $format -o mixed.$format --wait "$limit"; done
 soon '[0-9]*' 'key main has signed as .*openpgp and .*sshsig' cs status
 
-says 3 'record-version 6' cs key add early --as openpgp
-finished ring upgrade --record-version 6 --yes
 cat >keys.conf <<END
 version = 2, ring = local, lead = amber
 keys = [ { name = strict, purpose = document, type = ed25519, threshold = 2, quorum = 2, agents = [ pia, ravi ] } ]

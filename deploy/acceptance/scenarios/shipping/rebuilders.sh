@@ -3,8 +3,6 @@
 # shellcheck source=deploy/acceptance/library/rpm.sh
 . "$root/deploy/acceptance/library/rpm.sh"
 must cs key public built --as openpgp --user-id 'Example Builds <builds@example.org>' -o built.asc --wait "$limit"
-says '[13]' 'ring upgrade' cs key rebuilders built --yes
-finished ring upgrade --yes
 for site in amber basalt cobalt; do
   mkdir $site
   must cs node configure agents-$site --builds $site

@@ -232,7 +232,7 @@ final class RequestCheck {
       check(
           comment.isEmpty(),
           "approval:version",
-          "a comment needs records of version 3, which the ring's first enrolled person brings: leave the comment out");
+          "a comment needs records of version 3: leave the comment out, or run 'countersign ring upgrade'");
       return SignedApproval.sign(approval, card.serial(), card::sign);
     }
     ApprovalV2 payload =

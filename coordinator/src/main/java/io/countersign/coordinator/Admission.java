@@ -60,7 +60,7 @@ public final class Admission {
         && !Feature.CUSTODY.in(ring.formatVersion())) {
       throw new EvidenceException(
           "request:purpose",
-          "unwrapping needs records of version 3, which any change of members or policy brings");
+          "unwrapping needs records of version 3: run 'countersign ring upgrade' first");
     }
     ExpiryCheck.check(request.request(), content, ring, now);
     return request;

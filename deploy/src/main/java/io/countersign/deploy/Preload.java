@@ -30,7 +30,6 @@ final class Preload implements Runnable {
           "ring diff",
           "ring record",
           "ring take",
-          "ring formats",
           "ring renew",
           "inbox",
           "approve",

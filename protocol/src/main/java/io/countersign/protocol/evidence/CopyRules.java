@@ -74,7 +74,7 @@ final class CopyRules {
     if (RenewingBackups.renews(copy)) {
       require(
           Feature.RENEWING_BACKUPS.in(ring.formatVersion),
-          "a renewing backup needs a record of version 6");
+          "a renewing backup needs records of version 6: run 'countersign ring upgrade' first");
       require(
           copy.id().startsWith(RenewingBackups.ID_PREFIX)
               && copy.keyIds().isEmpty()

@@ -85,7 +85,7 @@ final class CustodyRules {
               || !ring.policy.custody().unlock(RingRecord.SWA).equals(Storage.REQUEST),
           ("key %s cannot be refreshed on a schedule while the admin key swa has unlock = request,"
                   + " because nobody would unlock it for the commit: drop the schedule, or choose"
-                  + " arming for swa. To be reminded instead, first run 'countersign ring upgrade --record-version 6'")
+                  + " arming for swa. To be reminded instead, first run 'countersign ring upgrade'")
               .formatted(key.name()));
     }
   }

@@ -17,7 +17,7 @@ class KeyFormatsTest extends PeopleRingFixture {
 
   @Test
   void theLimitsMustFitTheRingAndEachOther() {
-    refused("--record-version 6", to("format=cms"));
+    refused("ring upgrade", to("format=cms"));
     people.upgrade(ring, 6);
     refused("need the limit format", to("compare=always"));
     refused("takes no rule", to("format=cms +namespace:git"));

@@ -15,7 +15,6 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.wire.Wire;
 import java.security.KeyPair;
 import java.time.Duration;
@@ -103,9 +102,9 @@ public final class TestPeople {
     return text;
   }
 
-  /** Moves a ring to the default version of records, and returns the record that does only that. */
+  /** Moves a ring to version 5 of records, and returns the record that does only that. */
   public String upgrade(Ring ring) {
-    return upgrade(ring, Versions.DEFAULT_RECORDS);
+    return upgrade(ring, 5);
   }
 
   /** Does the same for a given version. */

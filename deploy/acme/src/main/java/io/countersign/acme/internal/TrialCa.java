@@ -87,7 +87,7 @@ tls-port = 5443
             Reason.LOCAL,
             "--acme is for a trial ring whose machines approve: for this ring, follow docs/sign/acme.md");
       }
-      updater.requireVersion(Feature.URL_AND_UPN_RULES.version(), "of the ACME key");
+      updater.requireVersion(Feature.URL_AND_UPN_RULES.version());
       for (String key : List.of(ROOT, KEY)) {
         if (updater.ring().key(key).isEmpty()) {
           ChangeResult added =

@@ -11,6 +11,7 @@ import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.RingBefore;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.ceremony.internal.PlanSigners;
+import io.countersign.protocol.ceremony.internal.TrialRules;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -185,7 +186,10 @@ public final class FurtherKeysReader {
   private boolean couldOwn(Ring.Agent agent) {
     return !ring.revokes(agent)
         && !isInClass(agent.name())
-        && ring.policy().machine(agent.name()).isEmpty();
+        && ring.policy()
+            .machine(agent.name())
+            .map(machine -> machine.rules().containsAll(TrialRules.EVERYTHING))
+            .orElse(true);
   }
 
   /** Members of a class approve only for the keys of their class, so never for a new one. */

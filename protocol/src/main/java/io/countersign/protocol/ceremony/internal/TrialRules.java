@@ -51,4 +51,9 @@ public final class TrialRules {
     return policy.people().isEmpty()
         && policy.machines().stream().allMatch(one -> one.rules().containsAll(EVERYTHING));
   }
+
+  /** Returns the rules that allow what a machine without any approves under a policy. */
+  public static List<MachineRule> implicit(AccessPolicy policy) {
+    return policy.people().isEmpty() ? WITH_GRANTS : EVERYTHING;
+  }
 }

@@ -46,8 +46,7 @@ public record MemberCertificate(String member, Octets toBeSigned, AdminKey issue
   public static MemberCertificate of(Ring ring, String member) {
     require(
         Feature.POLICY.in(ring.formatVersion()),
-        "the admin key issues certificates only once the ring has records of version 3: add a"
-            + " member first");
+        "the admin key issues certificates only once the ring has records of version 3: run 'countersign ring upgrade' first");
     int dot = member.indexOf('.');
     if (dot >= 0) {
       String device = member.substring(0, dot);

@@ -101,7 +101,7 @@ public record Pause(
     require(
         Feature.PAUSES.in(current.formatVersion()),
         "pause:version",
-        "a pause needs record version 6: upgrade the ring, or have each site's operator pause their device");
+        "a pause needs record version 6: run 'countersign ring upgrade', or have each site's operator pause their device");
     require(ring.equals(current.genesis().hex()), "pause", "is for another ring");
     requireTarget(current);
     boolean ofKey = scope.equals(KEY) && !administrator;

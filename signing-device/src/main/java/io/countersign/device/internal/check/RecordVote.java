@@ -97,7 +97,7 @@ public record RecordVote(Ring ring, String self, ShareInventory holdings) {
     if (!needed.isEmpty()) {
       throw refusal(
           "record:consent",
-          "the consent of key %s needs a record of version 4: upgrade all nodes and the requester, and run the command again"
+          "the consent of key %s needs a record of version 4: run 'countersign ring upgrade' first"
               .formatted(needed.get(0).key()));
     }
   }

@@ -100,7 +100,9 @@ final class AttachmentRoutes {
 
   private void requireRight(String requester, String sha256) {
     if (!PolicyDetails.exist(ring)) {
-      throw refused("attachment:version", "only records of version 3 name attachments");
+      throw refused(
+          "attachment:version",
+          "attachments need records of version 3: run 'countersign ring upgrade' first");
     }
     boolean named =
         ring.policy().services().domains().stream()

@@ -53,7 +53,7 @@ public record AcmeSetup(
     certificates.requireFit(updater.ring(), updater.session().config().requester());
     Optional<WelcomeFile> welcome =
         change.servers().isEmpty() ? Optional.empty() : Optional.of(output.choose("acme", files));
-    updater.requireVersion(Feature.URL_AND_UPN_RULES.version(), "of the ACME key");
+    updater.requireVersion(Feature.URL_AND_UPN_RULES.version());
     List<NewKey> missing = missingKeys(updater.ring());
     Optional<KeyDealing> dealing =
         missing.isEmpty()

@@ -86,8 +86,7 @@ public record BackupPlan(
   public List<Custody.Copy> copies(Ring ring, WordsCheck words) throws IOException {
     if (renew && !Feature.RENEWING_BACKUPS.in(ring.formatVersion())) {
       throw new AdminException(
-          Reason.REFUSED,
-          "--renew needs record version 6: first run 'countersign ring upgrade --record-version 6'");
+          Reason.REFUSED, "--renew needs record version 6: first run 'countersign ring upgrade'");
     }
     List<Ring.Party> parties =
         names.isEmpty()

@@ -13,12 +13,12 @@ import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.coordinator.internal.assessment.facts.RingHosts;
 import io.countersign.deploy.local.RingFolder;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
 import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.backup.CopyState;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -64,7 +64,7 @@ public final class Backups {
     Sealer sealer = new Sealer(folder, output, listener);
     try (RingUpdater updater = RingUpdater.open(folder, settings, listener)) {
       List<Custody.Copy> copies = plan.copies(updater.ring(), words);
-      updater.requireVersion(AccessPolicy.RECORD_VERSION, "it lists backups");
+      updater.requireVersion(Feature.CUSTODY.version());
       if (settings.proposer().isPresent()) {
         Copies.requireNoneForgotten(updater.ring(), RecordSync.texts(updater.session()), copies);
       } else {

@@ -118,6 +118,11 @@ final class Drafts {
     return 0;
   }
 
+  /** Returns true if the last draft is for the ring's next record. */
+  boolean hasOpen(Ring ring) throws IOException {
+    return Files.exists(latest()) && finished(ring).isEmpty();
+  }
+
   /** Returns the number of the last draft, if the ring has a record of that number by now. */
   Optional<Long> finished(Ring ring) throws IOException {
     return Files.exists(latest())

@@ -17,7 +17,6 @@ import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.internal.PublicDataSize;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.KeyRecord;
@@ -305,27 +304,20 @@ public final class KeyDealing {
 
   /** Requires the record version that a key's type, purposes and origin need. */
   public static void requireVersion(
-      String key, KeyType type, Purposes purposes, boolean imported, RingUpdater updater)
-      throws IOException, InterruptedException {
+      KeyType type, Purposes purposes, boolean imported, RingUpdater updater) throws IOException {
     if (imported && !type.isImportableIn(updater.ring().formatVersion())) {
       throw new AdminException(Reason.REFUSED, KeyType.IMPORT_NEEDS_UPGRADE);
     }
-    if (type.recordVersion(purposes) > 2) {
-      updater.requireVersion(
-          Feature.ED25519_AND_SSH.version(), "of the type or purposes of key " + key);
+    updater.requireVersion(type.recordVersion(purposes));
+    if (purposes.contains(Purposes.UNWRAP) || purposes.contains(Purposes.LICENCE)) {
+      updater.requireVersion(Feature.CUSTODY.version());
     }
-    updater.requireVersion(
-        purposes.contains(Purposes.UNWRAP) || purposes.contains(Purposes.LICENCE)
-            ? AccessPolicy.RECORD_VERSION
-            : purposes.recordVersion(),
-        "of the purposes of key " + key);
   }
 
   /**
    * Rejects a plan whose keys would not fit in the configuration record, before any share is dealt.
    */
-  public static Plan checked(Plan plan, RingUpdater updater)
-      throws IOException, InterruptedException {
+  public static Plan checked(Plan plan, RingUpdater updater) throws IOException {
     Ring ring = updater.ring();
     List<PlanKey> added =
         plan.keys().stream().filter(key -> !key.name().equals(RingRecord.SWA)).toList();
@@ -341,13 +333,12 @@ public final class KeyDealing {
       }
     }
     for (PlanKey key : plan.keys()) {
-      requireVersion(
-          key.name(), KeyType.ofBits(key.bits()), key.purposes(), key.existed(), updater);
+      requireVersion(KeyType.ofBits(key.bits()), key.purposes(), key.existed(), updater);
     }
     long json =
         Json.write(ring.record()).length + added.stream().mapToLong(PublicDataSize::of).sum();
     if (json / 3 * 4 > Wire.MAX_CONTENT) { // A record is signed in base64.
-      updater.requireVersion(2, RecordFormat.TOO_LARGE);
+      updater.requireVersion(2);
     }
     return plan;
   }

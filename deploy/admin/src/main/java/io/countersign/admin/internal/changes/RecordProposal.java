@@ -41,7 +41,7 @@ final class RecordProposal {
   private final Session session;
   private final ChangeSettings asked;
   private final Drafts drafts;
-  private final RecordFormat format;
+  private final DraftVersion versions;
   private final Signatures signatures;
   private final RecordDelivery delivery;
 
@@ -49,13 +49,13 @@ final class RecordProposal {
       Session session,
       ChangeSettings asked,
       Drafts drafts,
-      RecordFormat format,
+      DraftVersion versions,
       Signatures signatures,
       RecordDelivery delivery) {
     this.session = session;
     this.asked = asked;
     this.drafts = drafts;
-    this.format = format;
+    this.versions = versions;
     this.signatures = signatures;
     this.delivery = delivery;
   }
@@ -71,7 +71,7 @@ final class RecordProposal {
     Duration validity = asked.validity(ring());
     Optional<Configuration> begun = drafts.begun(ring(), wanted);
     Configuration content = begun.orElse(wanted);
-    int version = format.choose(content, begun.isPresent());
+    int version = versions.of(ring(), content);
     Configuration before = ring().configuration();
     GroupMajority.of(before.record(), content.record()).require(session);
     List<Loss> losses = losses(content, losing);
@@ -96,7 +96,7 @@ final class RecordProposal {
       }
       throw e;
     }
-    while (signNextPart(content, consents, embedded, validity) > 0) {
+    while (signNextPart(content, version, consents, embedded, validity) > 0) {
       delivery.awaitApplied();
       content =
           new Configuration(RecordDraft.following(ring(), content.record()), content.policy());
@@ -151,10 +151,13 @@ final class RecordProposal {
 
   /** Returns the number of records that the change needs after this one. */
   private int signNextPart(
-      Configuration content, Consents consents, Map<String, Octets> embedded, Duration validity)
+      Configuration content,
+      int version,
+      Consents consents,
+      Map<String, Octets> embedded,
+      Duration validity)
       throws IOException, InterruptedException {
-    RecordDraft draft =
-        RecordDraft.of(ring(), content, embedded, format.earliest(), Wire.MAX_CONTENT);
+    RecordDraft draft = RecordDraft.of(ring(), content, embedded, version, Wire.MAX_CONTENT);
     signatures.laterSteps().leadTo(content);
     if (draft.remaining() > 0) {
       signatures.laterSteps().expect();

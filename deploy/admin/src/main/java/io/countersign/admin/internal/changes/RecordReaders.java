@@ -19,24 +19,20 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The nodes that read a ring's records, and the format version that each is known to read. The
- * coordinators know it of the nodes that report to them. Heartbeat sources, satellites and services
- * report to none, and leave a note in their folder. For any other node an operator can confirm it.
+ * Checks before an upgrade that every node reads the newest records. The coordinators know it of
+ * the nodes that report to them. Heartbeat sources, satellites and services report to none, and
+ * leave a note in their folder. For any other node an operator can confirm it.
  */
-public final class RecordReaders {
-  /** The version of a node about which nothing is known. */
-  public static final int UNKNOWN = 0;
-
+final class RecordReaders {
   private final RingFolder folder;
   private final Path confirmations;
   private final Announcements announcements;
@@ -47,13 +43,6 @@ public final class RecordReaders {
   interface Announcements {
     Map<String, Integer> fetch() throws InterruptedException;
   }
-
-  /**
-   * The newest record format that a node reads, and how that is known.
-   *
-   * @param source {@code reported}, {@code folder}, {@code confirmed} or {@code unknown}
-   */
-  public record Reader(int version, String source) {}
 
   private record Confirmed(int v, Map<String, Integer> nodes) {}
 
@@ -74,7 +63,7 @@ public final class RecordReaders {
     this.announcements = announcements;
   }
 
-  public static RecordReaders of(Session session, RingFolder folder) {
+  static RecordReaders of(Session session, RingFolder folder) {
     return new RecordReaders(
         folder,
         session.keys().records(),
@@ -86,7 +75,7 @@ public final class RecordReaders {
    * Returns the nodes that must read a configuration record: all but revoked nodes and their
    * message servers.
    */
-  public static List<RingRecord.PartyEntry> nodes(RingRecord record) {
+  private static List<RingRecord.PartyEntry> nodes(RingRecord record) {
     Set<String> idle =
         record.parties().stream()
             .filter(RingRecord.PartyEntry::revoked)
@@ -98,94 +87,58 @@ public final class RecordReaders {
         .toList();
   }
 
-  /** Returns the format version that each node is known to read, in the record's order. */
-  public Map<String, Reader> survey(RingRecord record) throws IOException, InterruptedException {
-    Map<String, Integer> reported = announcements.fetch();
-    Map<String, Integer> confirmed = confirmed();
-    Map<String, Reader> readers = new LinkedHashMap<>();
-    for (RingRecord.PartyEntry node : nodes(record)) {
-      String name = node.name();
-      int noted = noted(node);
-      if (reported.containsKey(name)) {
-        readers.put(name, new Reader(reported.get(name), "reported"));
-      } else if (noted != UNKNOWN) {
-        readers.put(name, new Reader(noted, "folder"));
-      } else if (confirmed.containsKey(name)) {
-        readers.put(name, new Reader(confirmed.get(name), "confirmed"));
-      } else if (!unused.test(name)) {
-        readers.put(name, new Reader(UNKNOWN, "unknown"));
-      }
-    }
-    return readers;
-  }
-
-  /** Returns true if every node of a record is known to read a version. */
-  boolean allRead(RingRecord record, int version) throws IOException, InterruptedException {
-    return survey(record).values().stream().allMatch(reader -> reader.version() >= version);
-  }
-
-  /** Returns true if a device has reported that it cannot read a version. */
-  boolean hasDeviceBelow(RingRecord record, int version) throws InterruptedException {
-    Map<String, Integer> reported = announcements.fetch();
-    return nodes(record).stream()
-        .anyMatch(node ->
-            role(node) == Role.DEVICE && reported.getOrDefault(node.name(), version) < version);
-  }
-
   /**
-   * Refuses unless every node of a record reads a version.
+   * Refuses unless every node of a ring reads the newest records.
    *
-   * @param reason why the version is needed, as a clause
    * @throws AdminException naming the nodes and the next step
    */
-  void require(RingRecord record, int version, String reason)
-      throws IOException, InterruptedException {
+  void require(Ring ring) throws IOException, InterruptedException {
+    Map<String, Integer> reported = announcements.fetch();
+    Map<String, Integer> confirmed = confirmed();
     List<String> older = new ArrayList<>();
     List<String> unknown = new ArrayList<>();
-    survey(record)
-        .forEach((name, reader) -> {
-          if (reader.version() < version) {
-            boolean known = reader.version() != UNKNOWN && !reader.source().equals("confirmed");
-            (known ? older : unknown).add(name);
-          }
-        });
+    for (RingRecord.PartyEntry node : nodes(ring.record())) {
+      String name = node.name();
+      OptionalInt reads =
+          reported.containsKey(name) ? OptionalInt.of(reported.get(name)) : noted(node);
+      if (reads.isPresent()) {
+        if (reads.getAsInt() < Versions.RECORDS) {
+          older.add(name);
+        }
+      } else if (confirmed.getOrDefault(name, 0) < Versions.RECORDS && !unused.test(name)) {
+        unknown.add(name);
+      }
+    }
     if (older.isEmpty() && unknown.isEmpty()) {
       return;
     }
     StringBuilder text =
         new StringBuilder(
-            "nothing was changed: this needs records of version %s, because %s."
-                .formatted(version, reason));
+            "nothing was changed: every node must read records of version %d."
+                .formatted(Versions.RECORDS));
     if (!older.isEmpty()) {
-      text.append(" These nodes cannot read them: ")
-          .append(String.join(", ", older))
-          .append(". Upgrade and restart them, then run this command again.");
+      text.append(
+          " These nodes cannot read them: %s. Upgrade and restart them, then run this command again."
+              .formatted(String.join(", ", older)));
     }
     if (!unknown.isEmpty()) {
-      text.append(" It is not known whether these nodes can read them: ")
-          .append(String.join(", ", unknown))
-          .append(
-              ". Start them, and upgrade any of an earlier release. For a node that is gone for good, or an upgraded")
-          .append(" heartbeat source, satellite or service on another machine, run")
-          .append(" 'countersign ring formats --confirm NAME' first.");
+      text.append(
+          " It is not known whether these nodes can read them: %s. Start them, and upgrade any of an earlier release. For a node that is gone for good, or an upgraded heartbeat source, satellite or service on another machine, add --confirm NAME."
+              .formatted(String.join(", ", unknown)));
     }
     throw new AdminException(Reason.CANNOT_SUCCEED, text.toString());
   }
 
   /**
-   * Stores an operator's statement that the nodes read this build's format or will never run again.
+   * Stores an operator's statement that some nodes read this build's records or will never run
+   * again.
    */
-  public void confirm(Collection<String> nodes) throws IOException {
-    Map<String, Integer> all = new HashMap<>(confirmed());
-    nodes.forEach(node -> all.put(node, Versions.RECORDS));
-    PrivateFiles.folder(confirmations.resolveSibling(""));
-    PrivateFiles.replace(
-        confirmations, new String(Json.write(new Confirmed(1, all)), StandardCharsets.UTF_8));
-  }
-
-  /** Like {@link #confirm(Collection)}, but refuses a name that is no node of the ring. */
-  public void confirm(Ring ring, List<String> names) throws IOException {
+  void confirm(Ring ring, List<String> names) throws IOException {
+    if (names.isEmpty()) {
+      return;
+    }
     List<String> nodes = nodes(ring.record()).stream().map(RingRecord.PartyEntry::name).toList();
+    Map<String, Integer> all = new HashMap<>(confirmed());
     for (String name : names) {
       if (!nodes.contains(name)) {
         throw new AdminException(
@@ -193,10 +146,11 @@ public final class RecordReaders {
             "ring %s has no node '%s'; its nodes are %s"
                 .formatted(ring.name(), Name.printable(name), String.join(", ", nodes)));
       }
+      all.put(name, Versions.RECORDS);
     }
-    if (!names.isEmpty()) {
-      confirm(names);
-    }
+    PrivateFiles.folder(confirmations.resolveSibling(""));
+    PrivateFiles.replace(
+        confirmations, new String(Json.write(new Confirmed(1, all)), StandardCharsets.UTF_8));
   }
 
   private Map<String, Integer> confirmed() throws IOException {
@@ -206,13 +160,13 @@ public final class RecordReaders {
         : Map.of();
   }
 
-  private int noted(RingRecord.PartyEntry node) throws IOException {
+  private OptionalInt noted(RingRecord.PartyEntry node) throws IOException {
     boolean notes = Set.of(Role.HEARTBEAT, Role.SATELLITE, Role.SERVICE).contains(role(node));
     if (!notes || !folder.nodeNames().contains(node.name())) {
-      return UNKNOWN;
+      return OptionalInt.empty();
     }
     Path record = NodeConfigReader.read(folder.node(node.name()).config()).recordFile();
-    return RecordFolder.beside(record).readerVersion().orElse(UNKNOWN);
+    return RecordFolder.beside(record).readerVersion();
   }
 
   private static Role role(RingRecord.PartyEntry party) {

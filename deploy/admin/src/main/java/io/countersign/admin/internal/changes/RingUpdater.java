@@ -11,10 +11,12 @@ import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.RecordDraft;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.internal.record.SafeDefaults;
+import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -45,7 +47,7 @@ public final class RingUpdater implements AutoCloseable {
   private final RecordDelivery delivery;
   private final Drafts drafts;
   private final Signatures signatures;
-  private final RecordFormat format;
+  private final DraftVersion versions;
   private final RecordProposal proposal;
   private final Map<String, Object> reported = new LinkedHashMap<>();
   private final Set<String> unlocks = new TreeSet<>();
@@ -88,8 +90,8 @@ public final class RingUpdater implements AutoCloseable {
             asked.timeout(),
             asked.note(),
             clock);
-    this.format = new RecordFormat(session, folder, drafts);
-    this.proposal = new RecordProposal(session, asked, drafts, format, signatures, delivery);
+    this.versions = new DraftVersion(drafts, Wire.MAX_CONTENT);
+    this.proposal = new RecordProposal(session, asked, drafts, versions, signatures, delivery);
   }
 
   /** Opens the requester's keys and fetches the records that it lacks. */
@@ -205,14 +207,16 @@ public final class RingUpdater implements AutoCloseable {
   }
 
   /**
-   * Refuses unless every node reads a version of records, and writes at least that version from now
-   * on. A change that earlier builds would not accept calls this before {@link #apply}.
-   *
-   * @param reason why the version is needed, as a clause
-   * @throws AdminException naming the nodes that are older or unknown, and the next step
+   * Refuses, with the step that upgrades the ring, unless its records have at least this version.
+   * Call it before dealing a key or asking anybody; {@link #apply} checks the change itself.
    */
-  public void requireVersion(int version, String reason) throws IOException, InterruptedException {
-    format.require(version, reason);
+  public void requireVersion(int version) throws IOException {
+    versions.require(ring(), version);
+  }
+
+  /** Lets the following changes move the ring to a version. Only {@link RingUpgrade} does so. */
+  void raiseTo(int version) {
+    versions.raiseTo(version);
   }
 
   /** Has the listener confirm what is about to happen. {@link #apply} does not ask again. */
@@ -242,7 +246,8 @@ public final class RingUpdater implements AutoCloseable {
     return run(() -> {
       Optional<Configuration> wanted = wanted(change);
       boolean withdraws;
-      if (wanted.isEmpty() || (!format.upgrades() && drafts.isFinished(ring(), wanted.get()))) {
+      if (wanted.isEmpty()
+          || (!versions.upgrades(ring()) && drafts.isFinished(ring(), wanted.get()))) {
         whenSigned.run();
         Optional<Long> finished = drafts.finished(ring());
         if (finished.isPresent()) {
@@ -346,13 +351,21 @@ public final class RingUpdater implements AutoCloseable {
     try {
       RingChange made = change.of(ring());
       return made.changesNothing()
-          ? format.bareUpgrade()
+          ? bareUpgrade()
           : Optional.of(
               SafeDefaults.survivable(
                   linkedRequesters().endOfLeavers(made), ring(), clock.instant()));
     } catch (EvidenceException e) {
       throw new AdminException(Reason.REFUSED, String.valueOf(e.getMessage()));
     }
+  }
+
+  /** Returns the content of a record that only upgrades, if one is due. It keeps the date. */
+  private Optional<Configuration> bareUpgrade() {
+    return versions.upgrades(ring())
+        ? Optional.of(
+            new Configuration(RecordDraft.following(ring(), ring().record()), ring().policy()))
+        : Optional.empty();
   }
 
   /** Has the record approved again, and signed, that devices are bound to. */

@@ -1,11 +1,15 @@
 package io.countersign.admin.internal.changes;
 
 import io.countersign.admin.AdminException;
-import io.countersign.protocol.ceremony.internal.ChosenVersion;
+import io.countersign.protocol.ceremony.internal.TrialRules;
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.AgentKind;
+import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.evidence.internal.oidc.JobCredential;
 import io.countersign.protocol.internal.record.SafeDefaults;
 import java.io.IOException;
@@ -17,44 +21,48 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Runs {@code ring upgrade}: gives requesters their safe settings, and moves the ring to a newer
- * record version.
+ * Runs {@code ring upgrade}: gives machines explicit rules and requesters their safe settings, and
+ * moves the ring to the newest record version.
  *
  * @param operator the person who controls the requester of that name
  * @param bindsKeys true to bind CI tokens to their job's key where the issuer allows
  */
 public record RingUpgrade(Optional<String> operator, boolean bindsKeys) {
-  private static final String REASON = "it upgrades the ring";
-
   /**
    * Requests any new settings, and then the version, because the record that moves the version may
    * change nothing else. In this order, {@code status} advises the upgrade until both are done.
+   *
+   * @param confirmed nodes that the operator knows to be upgraded, or gone for good
    */
-  public ChangeResult apply(RingUpdater updater, ChosenVersion target)
+  public ChangeResult apply(RingUpdater updater, List<String> confirmed)
       throws IOException, InterruptedException {
-    Ring ring = updater.ring();
-    int version = Math.max(target.records(), ring.formatVersion());
-    if (!settings(ring).changesNothing()) {
-      if (ring.formatVersion() < version) {
-        RecordReaders.of(updater.session(), updater.folder())
-            .require(ring.record(), version, REASON);
-        updater.progress("this takes two requests: the requesters' settings, and then the upgrade");
+    int from = updater.ring().formatVersion();
+    RecordReaders readers = RecordReaders.of(updater.session(), updater.folder());
+    readers.confirm(updater.ring(), confirmed);
+    if (from < Versions.RECORDS) {
+      readers.require(updater.ring());
+    }
+    // The operator confirms once, so the first summary names the upgrade too.
+    updater.summarizeBy(diff -> diff.withVersion(from, Versions.RECORDS));
+    if (!settings(updater.ring()).changesNothing()) {
+      if (from < Versions.RECORDS) {
+        updater.progress("this takes two requests: the members' settings, and then the upgrade");
         updater.laterSteps().expect();
       }
-      ChangeResult first = updater.apply(this::settings, "the requesters have their new settings");
+      // The settings may need a key's consent.
+      updater.raiseTo(Feature.VOTED_CONSENTS.version());
+      ChangeResult first = updater.apply(this::settings, "the members have their new settings");
       if (!first.isDone()) {
         return first;
       }
       updater.laterSteps().neededOnlyIf(false);
     }
-    updater.requireVersion(version, REASON);
-    Ring before = updater.ring().snapshot();
-    updater.summarizeBy(diff -> diff.withVersion(before.formatVersion(), version));
-    return updater.apply(RingChange::of, outcome(before, version));
+    updater.raiseTo(Versions.RECORDS);
+    return updater.apply(RingChange::of, outcome(updater.ring()));
   }
 
-  /** Says what the ring has, and still lacks, after the upgrade to a record version. */
-  static String outcome(Ring ring, int version) {
+  /** Says what the ring has, and still lacks, after the upgrade. */
+  static String outcome(Ring ring) {
     List<String> lacks = new ArrayList<>();
     if (SafeDefaults.likelyOperator(ring).isPresent()) {
       lacks.add(
@@ -63,18 +71,16 @@ public record RingUpgrade(Optional<String> operator, boolean bindsKeys) {
     if (!SafeDefaults.unbound(ring).isEmpty()) {
       lacks.add("a stolen GitHub token can ask (run this again with --oidc-bind-key)");
     }
-    String later =
-        version < ChosenVersion.LATEST.records()
-            ? "; --record-version %d adds more, once all nodes and clients run release %s"
-                .formatted(ChosenVersion.LATEST.records(), ChosenVersion.LATEST.release())
-            : "";
-    return lacks.isEmpty()
-        ? "the ring has all the protections of a new one" + later
-        : "the ring is upgraded, but " + String.join(", and ", lacks) + later;
+    return "the ring has records of version %d%s; see 'countersign ring protections'"
+        .formatted(
+            Versions.RECORDS, lacks.isEmpty() ? "" : ", but " + String.join(", and ", lacks));
   }
 
   RingChange settings(Ring ring) {
     RingChange change = RingChange.of(ring);
+    if (ring.formatVersion() < Versions.RECORDS) {
+      change.policy(policy -> withExplicitRules(ring, policy));
+    }
     operator.ifPresent(person -> change.policy(policy -> policy.with(linked(ring, person))));
     if (operator.isPresent() && SafeDefaults.hasSpare(ring.configuration())) {
       SafeDefaults.withSelfApproval(change, ring, false);
@@ -84,6 +90,20 @@ public record RingUpgrade(Optional<String> operator, boolean bindsKeys) {
           .forEach(jobs -> change.policy(policy -> policy.with(bound(ring, jobs))));
     }
     return change;
+  }
+
+  /** Gives each machine without rules those that allow what it approves now. */
+  private static AccessPolicy withExplicitRules(Ring ring, AccessPolicy policy) {
+    List<MachineRule> rules = TrialRules.implicit(policy);
+    AccessPolicy explicit = policy;
+    for (String name : ring.record().cards().keySet()) {
+      if (policy.kind(name) == AgentKind.MACHINE
+          && policy.machine(name).isEmpty()
+          && ring.agent(name).filter(ring::revokes).isEmpty()) {
+        explicit = explicit.with(new AccessPolicy.Machine(name, rules, ""));
+      }
+    }
+    return explicit;
   }
 
   private static AccessPolicy.Requester linked(Ring ring, String person) {

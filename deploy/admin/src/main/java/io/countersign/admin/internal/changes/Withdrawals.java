@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.changes;
 
 import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.protocol.ceremony.internal.TrialRules;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.KeyRecord;
@@ -37,7 +38,7 @@ final class Withdrawals {
         || before.record().agents().stream().anyMatch(card -> hasEnded(card, ring))
         || ring.retiredKeys().stream().anyMatch(key -> isInUse(key, before))
         || before.keyRecords().stream().anyMatch(key -> hasLostPurposes(key, ring))
-        || is.machines().stream().anyMatch(machine -> getsFirstRules(machine.name(), before))
+        || is.machines().stream().anyMatch(machine -> isFirstRestricted(machine, before))
         || !was.delegations().revoked().containsAll(is.delegations().revoked());
   }
 
@@ -73,9 +74,10 @@ final class Withdrawals {
   }
 
   /** A machine without rules approves everything. */
-  private static boolean getsFirstRules(String machine, Configuration before) {
-    return before.policy().machine(machine).isEmpty()
-        && before.record().cards().containsKey(machine);
+  private static boolean isFirstRestricted(AccessPolicy.Machine machine, Configuration before) {
+    return before.policy().machine(machine.name()).isEmpty()
+        && before.record().cards().containsKey(machine.name())
+        && !machine.rules().equals(TrialRules.implicit(before.policy()));
   }
 
   /**

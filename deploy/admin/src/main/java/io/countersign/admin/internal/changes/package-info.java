@@ -2,8 +2,8 @@
  * Changing a ring. Each change becomes the next configuration record, which people approve and the
  * ring signs. This package has the steps that all changes share. {@link RingUpdater} leads: {@link
  * RecordProposal} has the record signed, {@link Drafts} lets a repeated call continue, {@link
- * RecordFormat} chooses a format that all nodes read, and {@link RecordDelivery} hands the result
- * to the nodes. {@link KeyDealing} deals the keys that a change adds.
+ * DraftVersion} keeps it at the ring's version, and {@link RecordDelivery} hands the result to the
+ * nodes. {@link KeyDealing} deals the keys that a change adds.
  *
  * <p>The subpackages:
  *

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.coordinator.internal.survival.Proposers;
 import io.countersign.coordinator.internal.survival.SurvivalEvidence;
+import io.countersign.protocol.ceremony.internal.TrialRules;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
@@ -45,6 +48,41 @@ class RingUpgradeTest {
   }
 
   @Test
+  void machinesGetTheRulesThatTheyHadImplicitly() {
+    RingUpgrade upgrade = new RingUpgrade(Optional.empty(), false);
+    Configuration before = ring.configuration();
+
+    people.takeInVersion4(ring, upgrade.settings(ring));
+
+    assertThat(ring.policy().machines())
+        .allMatch(machine -> machine.rules().equals(TrialRules.WITH_GRANTS))
+        .map(AccessPolicy.Machine::name)
+        .containsExactlyInAnyOrderElementsOf(ring.record().cards().keySet());
+    assertThat(Withdrawals.since(before, ring)).isFalse();
+    assertThat(upgrade.settings(ring).changesNothing()).isTrue();
+  }
+
+  @Test
+  void machinesBesidePeopleGainNoGrantsAndKeepTheirOwnRules() {
+    String ruled = ring.agentsOf("device-1").get(0).name();
+    var rule = new MachineRule(List.of(), List.of(TestRing.MAIN), List.of(), List.of(), 5);
+    var machine = new AccessPolicy.Machine(ruled, List.of(rule), "");
+    people.take(
+        ring,
+        people
+            .add(RingChange.of(ring), "ada", List.of("device-1"))
+            .policy(policy -> policy.with(machine)));
+
+    people.takeInVersion4(ring, new RingUpgrade(Optional.empty(), false).settings(ring));
+
+    assertThat(ring.policy().machines())
+        .contains(machine)
+        .filteredOn(one -> !one.equals(machine))
+        .isNotEmpty()
+        .allMatch(one -> one.rules().equals(TrialRules.EVERYTHING) && !one.name().equals("ada"));
+  }
+
+  @Test
   void curesWhatTheRingLacks() throws Exception {
     addOperator("ada", "bo", "cy");
     MockIssuer issuer = new MockIssuer();
@@ -60,9 +98,7 @@ class RingUpgradeTest {
     assertThat(SafeDefaults.unbound(ring)).containsExactly(jobs);
     assertThat(SafeDefaults.likelyOperator(ring)).contains("ada");
     assertThat(new RingUpgrade(Optional.empty(), false).settings(ring).changesNothing()).isTrue();
-    assertThat(RingUpgrade.outcome(ring, 5))
-        .contains("--operator PERSON", "--oidc-bind-key")
-        .doesNotContain("all the protections");
+    assertThat(RingUpgrade.outcome(ring)).contains("--operator PERSON", "--oidc-bind-key");
     RingUpgrade upgrade = new RingUpgrade(Optional.of("bo"), true);
 
     people.take(ring, upgrade.settings(ring));
@@ -71,8 +107,7 @@ class RingUpgradeTest {
     assertThat(ring.policy().requester("operator").orElseThrow().person()).isEqualTo("bo");
     assertThat(SafeDefaults.likelyOperator(ring)).isEmpty();
     assertThat(upgrade.settings(ring).changesNothing()).isTrue();
-    assertThat(RingUpgrade.outcome(ring, 5)).contains("all the protections", "--record-version 6");
-    assertThat(RingUpgrade.outcome(ring, 6)).endsWith("all the protections of a new one");
+    assertThat(RingUpgrade.outcome(ring)).contains("version 6; see 'countersign ring protections'");
     assertThatThrownBy(() -> new RingUpgrade(Optional.of("zed"), false).settings(ring))
         .hasMessageContaining("member list");
   }

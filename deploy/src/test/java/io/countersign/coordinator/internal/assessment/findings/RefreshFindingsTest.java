@@ -27,7 +27,7 @@ class RefreshFindingsTest {
             RingRecord.SWA, Custody.Storage.REQUEST, Duration.ofDays(90).toSeconds());
     Runnable schedule =
         () -> people.take(ring, RingChange.of(ring).custody(all -> all.with(quarterly)));
-    assertThatThrownBy(schedule::run).hasMessageContaining("--record-version 6");
+    assertThatThrownBy(schedule::run).hasMessageContaining("ring upgrade");
     people.upgrade(ring, 6);
     schedule.run();
     Instant due = ring.added(ring.swa()).plus(Duration.ofDays(90));

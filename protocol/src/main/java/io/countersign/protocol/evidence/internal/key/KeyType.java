@@ -40,7 +40,7 @@ public enum KeyType {
   public static final int ED25519_BITS = 256;
 
   public static final String IMPORT_NEEDS_UPGRADE =
-      "an imported Ed25519 key needs records of version 6: run 'countersign ring upgrade --record-version 6' first";
+      "an imported Ed25519 key needs records of version 6: run 'countersign ring upgrade' first";
 
   public static KeyType of(KeyRecord key) {
     return ofFamilies(key.families().keySet());

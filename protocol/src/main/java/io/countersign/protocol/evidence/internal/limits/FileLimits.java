@@ -22,7 +22,7 @@ public record FileLimits(FormatGroup group, Compare compare, List<String> rules)
   public static final String FINGERPRINT = "fingerprint";
 
   public static final String NEEDS_UPGRADE =
-      "the limit format needs records of version 6: run 'countersign ring upgrade --record-version 6' first";
+      "the limit format needs records of version 6: run 'countersign ring upgrade' first";
 
   private static final Set<String> PURPOSES = Set.of(Purposes.DOCUMENT, "cms", "jws", "csr");
 

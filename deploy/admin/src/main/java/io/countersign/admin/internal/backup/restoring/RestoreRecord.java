@@ -26,6 +26,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.custody.ContinuityKeys;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
 import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.backup.CopyReceipts;
@@ -86,6 +87,10 @@ public final class RestoreRecord {
         listener.progress(
             "The refresh of key %s cannot be undone, and outdates every present backup of its shares; --no-refresh leaves it out."
                 .formatted(String.join(", ", refreshed)));
+        if (!ContinuityKeys.areUsed(updater.ring())) {
+          listener.progress(
+              "In this ring, new shares leave a stolen copy of a device useful: afterwards, run 'countersign ring upgrade' and 'countersign key refresh --all'.");
+        }
       }
       updater.report("restored", tickets.stream().map(Ticket::text).toList());
       updater.report("refreshing", refreshed);

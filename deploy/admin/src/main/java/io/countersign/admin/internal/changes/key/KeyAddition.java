@@ -66,11 +66,7 @@ public record KeyAddition(Optional<String> unlock, LimitChange limits) {
       throws IOException, InterruptedException {
     for (Outcome.FurtherKey key : made.further()) {
       KeyDealing.requireVersion(
-          key.record().name(),
-          KeyType.of(key.record()),
-          key.record().purposes(),
-          key.record().imported(),
-          updater);
+          KeyType.of(key.record()), key.record().purposes(), key.record().imported(), updater);
     }
     Session session = updater.session();
     return apply(

@@ -34,7 +34,7 @@ public record PurposeChange(String name, Purposes purposes, boolean digestOnly) 
       return updater.apply(RingChange::of, done);
     }
     requireFitsLimits(updater.ring().policy().limits(name), purposes);
-    updater.requireVersion(2, "it changes a key's purposes");
+    updater.requireVersion(revision.record().v());
     updater.confirm(
         List.of(
             "Key %s is for %s. It will be for %s."

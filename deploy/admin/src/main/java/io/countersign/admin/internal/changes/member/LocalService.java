@@ -16,7 +16,6 @@ import io.countersign.deploy.local.internal.PartyKeys;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Services;
-import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.logon.UserFile;
 import io.countersign.service.internal.policy.ExamplePolicy;
@@ -99,16 +98,8 @@ public final class LocalService {
     if (Files.notExists(policyFile())) {
       PrivateFiles.create(policyFile(), text);
     }
-    Attachments attachments = new Attachments(updater.session().api().connections());
     Octets content = Octets.of(text.getBytes(StandardCharsets.UTF_8));
-    if (Feature.POLICY.in(updater.ring().formatVersion())) {
-      attachments.put(content);
-    } else {
-      // The coordinator takes attachments only from this record on. Should this command stop first,
-      // the service uploads its own copy.
-      updater.whenActive(() -> attachments.put(content));
-      PrivateFiles.replace(serviceFolder().resolve("policy.conf"), text);
-    }
+    new Attachments(updater.session().api().connections()).put(content);
     return domain.withPolicy(content.sha256().hex(), 1);
   }
 

@@ -72,8 +72,7 @@ final class ServerAddition {
           Reason.CANNOT_SUCCEED,
           "nothing was changed: the admin key could not sign until the new message servers run. Start the other devices, and add one server at a time");
     }
-    updater.requireVersion(
-        Feature.ADDED_SERVERS.version(), "it gives an existing device a message server");
+    updater.requireVersion(Feature.ADDED_SERVERS.version());
     return devices.stream()
         .map(device ->
             "%s restarts, and is down until its message server runs. Keys with unlock = arming come back locked."

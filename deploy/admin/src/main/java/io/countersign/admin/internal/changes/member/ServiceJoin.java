@@ -53,11 +53,11 @@ final class ServiceJoin {
     if (newcomers().isEmpty()) {
       return;
     }
+    updater.requireVersion(Feature.POLICY.version());
     Ring ring = updater.ring();
     String key = settings.domain(ring).unwrapKey();
     var _ = settings.keys(ring); // A wrong --key is refused before any dealing.
     if (home.isPresent() && ring.key(key).isEmpty()) {
-      updater.requireVersion(Feature.POLICY.version(), "it adds a crypto service");
       dealing = Optional.of(KeyDealing.ofPurpose(updater, home.get(), key, Purposes.UNWRAP));
       dealt = Optional.of(dealing.get().deal(transcript -> {}));
     } else {

@@ -58,7 +58,7 @@ public final class SoftwareApproval {
       now.current().ifPresent(current -> SoftwareChange.requireNotOlder(build, current.version()));
     }
     SoftwareChange.requireCompatible(build);
-    updater.requireVersion(Feature.POLICY.version(), "it names a build");
+    updater.requireVersion(Feature.POLICY.version());
     List<String> known = new ArrayList<>(keep);
     known.add(build.hash());
     known.add(SoftwareHash.ofThisProcess().hex());

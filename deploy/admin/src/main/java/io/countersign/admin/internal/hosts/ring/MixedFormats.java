@@ -58,6 +58,6 @@ final class MixedFormats {
                 "give each group its own key, with --as of 'key add' or 'key limits'"
                     + (Feature.KEY_FORMATS.in(ring.formatVersion())
                         ? ""
-                        : ", after 'ring upgrade --record-version 6'"))));
+                        : ", after 'ring upgrade'"))));
   }
 }

@@ -34,7 +34,7 @@ public final class RootRotation {
           "nothing was rotated, because the rotation of %1$s to version %2$d is unfinished: unseal its services, back them up, run this with --finish, and then rotate again"
               .formatted(domain.name(), current));
     }
-    updater.requireVersion(DomainRoots.READER_VERSION, "earlier releases cannot rotate a root key");
+    updater.requireVersion(DomainRoots.READER_VERSION);
     return updater.apply(
         ring -> EngineChanges.put(ring, DomainRoots.rotation(domain, version)),
         List.of(

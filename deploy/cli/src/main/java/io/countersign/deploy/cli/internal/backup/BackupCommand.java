@@ -84,7 +84,7 @@ public final class BackupCommand implements Callable<Integer> {
   @Option(
       names = "--renew",
       description =
-          "Approve the custodians once, for all future backups of these nodes: see 'backup seal --via'. Needs record version 6.")
+          "Approve the custodians once, for all future backups of these nodes: see 'backup seal --via'.")
   private boolean renew;
 
   @Option(

@@ -1,11 +1,9 @@
 package io.countersign.deploy.cli.internal.change;
 
-import io.countersign.admin.internal.changes.RecordReaders;
 import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.admin.internal.changes.RingUpgrade;
 import io.countersign.deploy.cli.internal.options.RecordVersionOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -14,12 +12,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign ring upgrade}: moves a ring to a newer version of records. */
+/** {@code countersign ring upgrade}: moves a ring to the newest version of records. */
 @Command(
     name = "upgrade",
     description = {
-      "Give an older ring the protections of a new one.",
-      "Upgrade the software of all nodes and clients first: releases before 0.5.0 cannot use the"
+      "Move an older ring to the newest version of records, which newer features need.",
+      "Upgrade the software of all nodes and clients first: releases before 0.6.0 cannot use the"
           + " ring afterwards. Keys and shares stay. See docs/operate/upgrading.md.",
       ChangeOptions.EXITS
     },
@@ -27,13 +25,14 @@ import picocli.CommandLine.Option;
 public final class UpgradeCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private ChangeOptions change = new ChangeOptions();
-  @Mixin private RecordVersionOption version = new RecordVersionOption();
+  @Mixin RecordVersionOption version = new RecordVersionOption();
 
   @Option(
       names = "--confirm",
       paramLabel = "NODE",
       split = ",",
-      description = "State that a node which reports to no coordinator has been upgraded.")
+      description =
+          "State that a node which reports to no coordinator has been upgraded, or that a node is gone for good.")
   private List<String> confirm = List.of();
 
   @Option(
@@ -51,9 +50,7 @@ public final class UpgradeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (RingUpdater updater = change.open(options)) {
-      RecordReaders.of(updater.session(), updater.folder()).confirm(updater.ring(), confirm);
-      return options.report(
-          new RingUpgrade(operator, bindKey).apply(updater, ChosenVersion.LATEST));
+      return options.report(new RingUpgrade(operator, bindKey).apply(updater, confirm));
     }
   }
 }

@@ -5,7 +5,6 @@ import io.countersign.admin.internal.changes.device.DeviceChanges;
 import io.countersign.admin.internal.changes.device.HolderSettings;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.protocol.evidence.internal.form.Feature;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -46,21 +45,10 @@ public final class RefreshCommand implements Callable<Integer> {
               + " or never. If the admin key has unlock = request, the ring reminds you instead.")
   private Optional<String> every = Optional.empty();
 
-  @Option(
-      names = "--upgrade-records",
-      description =
-          "Move the ring to records of version 4, in which a refresh also outdates stolen copies"
-              + " of a device's directory. See docs/operate/upgrading.md.")
-  private boolean upgradeRecords;
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     Optional<Duration> interval = every.map(DeviceChanges::interval);
     try (RingUpdater updater = change.open(options)) {
-      if (upgradeRecords) {
-        updater.requireVersion(
-            Feature.CONTINUITY_KEYS.version(), "--upgrade-records asks for them");
-      }
       DeviceChanges changes = new DeviceChanges(updater, options.home(), HolderSettings.DEFAULT);
       return options.report(
           interval.isPresent()

@@ -12,7 +12,7 @@ public final class FileLimitOptions {
       names = "--as",
       paramLabel = "GROUP",
       description =
-          "Set the limit format: sign only one group of formats: openpgp (with rpm), sshsig, cms (with jar and authenticode), dsse, jws, minisign or raw (with sigstore and cosign). Needs record version 6.")
+          "Set the limit format: sign only one group of formats: openpgp (with rpm), sshsig, cms (with jar and authenticode), dsse, jws, minisign or raw (with sigstore and cosign).")
   private Optional<String> format = Optional.empty();
 
   @Option(

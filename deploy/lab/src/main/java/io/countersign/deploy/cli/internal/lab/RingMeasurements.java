@@ -139,8 +139,6 @@ record RingMeasurements(
 
   private void refreshedBatch(RingFolder folder, RateBench rates)
       throws IOException, InterruptedException {
-    List<String> upgrade = List.of("ring", "upgrade", "-y", "--wait", "10m");
-    workspace.run(Build.own(), folder, folder.path(), upgrade).successfully();
     if (load.warmUp != 0 && !wants(BenchPart.batch)) {
       Console.say("warming up with a batch that does not count");
       var _ = rates.batch(workspace, Build.own(), load.files, 1);

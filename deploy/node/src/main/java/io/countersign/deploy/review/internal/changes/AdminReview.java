@@ -7,7 +7,6 @@ import io.countersign.deploy.review.internal.KeyNames;
 import io.countersign.deploy.review.internal.Page;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.certificates.ChainReview;
-import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -22,7 +21,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.change.LocalChange;
 import io.countersign.protocol.evidence.internal.change.Renewal;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
-import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.internal.chain.ChainApproval;
 import io.countersign.protocol.internal.chain.KeyChain;
 import java.nio.charset.StandardCharsets;
@@ -117,13 +116,8 @@ public final class AdminReview {
     consent.reasons().forEach(reason -> page.note("Needs your consent: " + reason));
     int version =
         consent.configuration().hasSameContent(ring.configuration())
-            ? Feature.DIRECT_UPGRADE.version()
+            ? Versions.RECORDS
             : ring.formatVersion();
-    if (version > ring.formatVersion()) {
-      page.note(
-          "A consent names no record version. This one also allows version %d, which releases before %s cannot use."
-              .formatted(ChosenVersion.LATEST.records(), ChosenVersion.LATEST.release()));
-    }
     List<Change> changes = changes("Owners' consent", ring, consent.configuration(), version, page);
     return page.finish(
         "consent",
