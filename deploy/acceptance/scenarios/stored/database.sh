@@ -11,5 +11,8 @@ must cs up --one-process --wait 600
 returns imported
 goes_on
 lists imported
+upgrades 1
+signs
+proves "$files/imported" main
 stop_ring
 pg_stop

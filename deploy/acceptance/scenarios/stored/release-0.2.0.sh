@@ -30,4 +30,10 @@ says 0 'CRL 2, entries: 1' cs ca crl --key ca -o next.crl
 says 2 'certificate revoked' openssl verify -crl_check -CAfile root.pem -CRLfile next.crl old.pem
 with_cards ada bo
 must cs backup verify usb/*.backup "${cards[@]}"
+
+upgrades 3
+file=$(document)
+approved sign "$file"
+verifies "$file"
+for file in first substituted represented granted; do proves $file main; done
 stop_ring

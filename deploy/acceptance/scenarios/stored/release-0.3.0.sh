@@ -38,4 +38,9 @@ LEGO_CA_CERTIFICATES=$tls says 0 'responded with a certificate' lego --server ht
   --email admin@example.test --http --http.port 127.0.0.1:5002 --domains app.localhost renew --days 100 --no-random-sleep
 must openssl verify -CAfile "$nodes/../acme-root.pem" -untrusted lego/certificates/app.localhost.{issuer.crt,crt}
 end_nodes acme
+
+upgrades 4
+signs
+proves noted ed
+proves built main
 stop_ring

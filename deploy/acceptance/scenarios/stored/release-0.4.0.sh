@@ -33,16 +33,9 @@ must openssl verify -CAfile "$nodes/../acme-root.pem" -untrusted lego/certificat
 says 1 rejectedIdentifier with_lego other.localhost run
 end_nodes acme
 
-# The ring moves to the latest records only when asked.
-says 0 'writes records of version 4' cs ring formats
-says 0 'upgrade the ring for good' cs ring upgrade --wait "$limit"
-says 0 'nothing needed changing' cs ring upgrade
-says 0 'upgrade the ring for good' cs ring history
-must cs key refresh main --upgrade-records --wait "$limit"
-says 0 'writes records of version 5' cs ring formats
+upgrades 4
+must cs ring upgrade --record-version 6
+must cs key refresh main --wait "$limit"
 signs --evidence
-must cs verify "$file" "$file.sig" --evidence "$file.evidence" --require key=main
-says 0 'releases before 0.6.0' cs ring upgrade --record-version 6 --wait "$limit"
-says 0 'writes records of version 6' cs ring formats
-signs
+for file in "$file" old built; do proves "$file" main; done
 stop_ring

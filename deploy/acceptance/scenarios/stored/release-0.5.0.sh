@@ -35,4 +35,8 @@ rm -r "$nodes"/../client/openpgp-*.pgp "$nodes/../backup-receipts"
 must cs key public ed --as openpgp -o stored.asc
 must cmp ed.asc stored.asc
 says 0 'amber.* current' cs backup list
+
+upgrades 5
+signs
+must cs verify rebuilt rebuilt.sig --evidence rebuilt.evidence --require key=built --require rebuilders=2
 stop_ring

@@ -37,4 +37,5 @@ soon 0 'basalt is in the store' cat renewal
 eventually json 'map(.state) == ["current", "current"]' cs backup list
 kill $follower
 wait $follower || true
+is_newest
 stop_ring

@@ -26,4 +26,5 @@ eventually is_renewed
 eventually json 'all(.state == "current")' cs backup list
 kill $follower
 wait $follower || true
+is_newest
 stop_ring

@@ -18,4 +18,5 @@ approvers='bo cy' approved ca crl --key issuing -o next.crl
 says 2 'certificate revoked' openssl verify -crl_check -CAfile chain.pem -CRLfile next.crl leaf.pem
 says 0 '^token monitor ' cs member token list
 lacks said former
+is_newest
 stop_ring
