@@ -46,9 +46,9 @@ record AdoptedCard(
         agreement.spki());
   }
 
-  /** Parses the text of a file, which may begin with a byte-order mark. */
+  /** Parses the text of a file. */
   static AdoptedCard parse(Path file, String text) {
-    byte[] json = text.replaceFirst("^\uFEFF", "").getBytes(StandardCharsets.UTF_8);
+    byte[] json = text.getBytes(StandardCharsets.UTF_8);
     try {
       if (Json.version("card", json, Integer.MAX_VALUE) > VERSION) {
         throw new CardException(file + " is from a later release: upgrade this program");

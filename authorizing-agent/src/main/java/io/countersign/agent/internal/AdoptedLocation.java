@@ -6,6 +6,7 @@ import io.countersign.protocol.engine.internal.Cryptoki;
 import io.countersign.protocol.engine.internal.CryptokiSession;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.internal.text.MarkedText;
 import io.countersign.protocol.internal.text.Printable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +52,9 @@ public final class AdoptedLocation implements CardLocation {
   public static Optional<AdoptedLocation> in(Path file, Consumer<String> say) {
     String text;
     try {
-      text = new String(CardFile.content(file), StandardCharsets.UTF_8);
+      text =
+          new String(
+              MarkedText.toUtf8(file.toString(), CardFile.content(file)), StandardCharsets.UTF_8);
     } catch (IOException | CardException unreadable) {
       return Optional.empty(); // The reader of other cards reports it.
     }

@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.internal.text.MarkedText;
 import java.io.IOException;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
@@ -113,7 +114,7 @@ record FileLocation(Path path, SealedCard.Cost cost) implements CardLocation {
     }
     byte[] content;
     try {
-      content = CardFile.content(path);
+      content = MarkedText.toUtf8("it", CardFile.content(path));
     } catch (IOException e) {
       throw new CardException("card " + path + " cannot be read: " + Causes.of(e), e);
     }

@@ -102,13 +102,13 @@ record SealedCard(
         v, type, name, userKey, agreementKey, argon2id, salt, nonce, HEX.formatHex(ciphertext));
   }
 
-  /** Parses the text of a file, which may begin with a byte-order mark. */
+  /** Parses the text of a file. */
   static SealedCard parse(Path file, String text) {
     if (!text.contains('"' + TYPE + '"')) {
       throw new CardException(
           file + " is not a card, or is damaged: name the file that 'countersign card new' made");
     }
-    byte[] json = text.replaceFirst("^\uFEFF", "").getBytes(StandardCharsets.UTF_8);
+    byte[] json = text.getBytes(StandardCharsets.UTF_8);
     try {
       var _ = Json.version("card", json, VERSION);
     } catch (EvidenceException later) {

@@ -11,7 +11,6 @@ import io.countersign.client.internal.http.ProxyParts;
 import io.countersign.client.internal.jca.ProviderParts;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.internal.Site;
-import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
@@ -19,6 +18,7 @@ import io.countersign.protocol.evidence.internal.NameRule;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.internal.licence.Version;
+import io.countersign.protocol.internal.text.MarkedText;
 import io.countersign.protocol.internal.x509.RevokedEntry;
 import io.countersign.protocol.time.internal.Durations;
 import java.io.IOException;
@@ -103,7 +103,7 @@ final class Arguments {
         "text-file",
         Part.of(
                 Form.OCTETS,
-                TextFile::toUtf8,
+                bytes -> MarkedText.toUtf8("sample", bytes),
                 Scene.DOCUMENT,
                 "a\r\nb".getBytes(StandardCharsets.UTF_16))
             .refusing(IOException.class));

@@ -19,6 +19,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
@@ -76,7 +77,7 @@ final class Releases {
             Part.of(
                 Form.JSON,
                 bytes -> {
-                  Trust read = Trust.parse(Licences.text(bytes));
+                  Trust read = Trust.parse(new String(bytes, StandardCharsets.UTF_8));
                   Part.same(read.issuers(), Trust.parse(read.encode()).issuers());
                 },
                 Scene.utf8(trust.encode()),

@@ -2,11 +2,10 @@ package io.countersign.protocol.engine;
 
 import io.countersign.protocol.engine.internal.token.ProtectedFiles;
 import io.countersign.protocol.internal.io.FileTooLongException;
+import io.countersign.protocol.internal.text.MarkedText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -68,7 +67,7 @@ public final class SecretFile {
     return length;
   }
 
-  /** Room to convert a file of that size: the first half for bytes, the second for characters. */
+  /** Room for a file of that size, and to convert it. */
   static int workspace(int maxBytes) {
     return 4 * maxBytes;
   }
@@ -115,23 +114,12 @@ public final class SecretFile {
   }
 
   private static int toUtf8(Path file, ByteBuffer work, int size) throws IOException {
-    int mark = size < 2 ? 0 : (work.get(0) & 0xff) << 8 | work.get(1) & 0xff;
-    if (mark == 0xefbb && size >= 3 && work.get(2) == (byte) 0xbf) {
-      for (int i = 3; i < size; i++) {
-        work.put(i - 3, work.get(i));
-      }
-      return size - 3;
+    ByteBuffer utf8 =
+        MarkedText.secretToUtf8(
+            file.toString(), work.slice(0, size), work.slice(size, work.capacity() - size));
+    for (int i = 0; i < utf8.limit(); i++) {
+      work.put(i, utf8.get(i));
     }
-    if (mark != 0xfffe && mark != 0xfeff) {
-      return size;
-    }
-    int half = work.capacity() / 2;
-    ByteBuffer bytes = work.slice(0, half);
-    CharBuffer chars = work.slice(half, half).asCharBuffer();
-    if (StandardCharsets.UTF_16.newDecoder().decode(work.slice(0, size), chars, true).isError()) {
-      throw new IOException(file + " begins as UTF-16 text but is not: save it as UTF-8");
-    }
-    StandardCharsets.UTF_8.newEncoder().encode(chars.flip(), bytes, true);
-    return bytes.position();
+    return utf8.limit();
   }
 }

@@ -138,10 +138,12 @@ class LicenceTest {
   }
 
   @Test
-  void aTrustFileMayBeUtf16WithoutAByteOrderMark(@TempDir Path folder) throws IOException {
+  void aTrustFileInUtf16NeedsAByteOrderMark(@TempDir Path folder) throws IOException {
     for (Charset charset : List.of(StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
       Path file = Files.writeString(folder.resolve("trust"), TRUST.encode(), charset);
+      assertThatThrownBy(() -> Trust.read(file)).hasMessageContaining("save it as UTF-8");
 
+      Files.writeString(file, "\ufeff" + TRUST.encode(), charset);
       assertThat(Trust.read(file).issuers()).isEqualTo(TRUST.issuers());
     }
   }

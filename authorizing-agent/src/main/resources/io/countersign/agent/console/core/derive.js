@@ -90,7 +90,7 @@ export async function cms(file, { alg }, stated, watch) {
 
 /** Removes what editors add to a JSON file: a byte order mark, and white space around it. @param {Bytes} bytes */
 export function trimmed(bytes) {
-  const wide = bytes[0] === 0xff || bytes[1] === 0 ? 'utf-16le' : bytes[0] === 0xfe || bytes[0] === 0 ? 'utf-16be' : '';
+  const wide = { 0xfffe: 'utf-16le', 0xfeff: 'utf-16be' }[bytes[0] << 8 | bytes[1]];
   return latin1(wide ? utf8(new TextDecoder(wide).decode(bytes)) : bytes).replace(/^(\xef\xbb\xbf)?[ \t-\r]*/, '').replace(/(?<![ \t-\r])[ \t-\r]+$/, '');
 }
 

@@ -8,10 +8,10 @@ import io.countersign.client.ca.internal.PkiFile;
 import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.SigningKey;
-import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.chain.ChainTrust;
+import io.countersign.protocol.internal.text.MarkedText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -36,7 +36,8 @@ final class OwnDrafts implements Drafts {
 
   @Override
   public CertificateRequest request(byte[] file) throws IOException {
-    return CertificateRequest.only(INPUT, PkiFile.REQUEST.parse(INPUT, TextFile.toUtf8(file)));
+    return CertificateRequest.only(
+        INPUT, PkiFile.REQUEST.parse(INPUT, MarkedText.toUtf8(INPUT.toString(), file)));
   }
 
   @Override

@@ -39,7 +39,10 @@ public final class Bundle implements Closeable {
     this.in = in;
     long length = entry(in, LICENCE);
     require(length <= Statement.MAX_CHARS, "the bundle's licence has more than 4 KiB");
-    licence = Licences.text(Arrays.copyOf(read(in, (int) length + padding(length)), (int) length));
+    licence =
+        Licences.text(
+            "the bundle's licence",
+            Arrays.copyOf(read(in, (int) length + padding(length)), (int) length));
     size = entry(in, PACKAGE);
   }
 

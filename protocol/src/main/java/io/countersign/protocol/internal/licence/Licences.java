@@ -3,10 +3,10 @@ package io.countersign.protocol.internal.licence;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.internal.text.MarkedText;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,7 +123,7 @@ public final class Licences {
       byte[] bytes = in.readNBytes(most);
       FieldChecks.require(
           bytes.length < most, "the file is too large for a licence or a statement");
-      String text = text(bytes);
+      String text = text(file.toString(), bytes);
       if (text.isEmpty()) {
         throw new IOException(file + " is empty: get the signed statement again");
       }
@@ -131,25 +131,13 @@ public final class Licences {
     }
   }
 
-  /** Decodes UTF-8 or UTF-16, without a byte order mark and surrounding white space. */
-  public static String text(byte[] bytes) {
-    return decode(bytes).strip();
-  }
-
-  /** As {@link #text}, but lines keep their numbers. */
-  static String decode(byte[] bytes) {
-    return new String(bytes, charset(bytes)).replace("\ufeff", "");
-  }
-
-  /** These files start with ASCII, so a zero byte shows UTF-16 that has no byte order mark. */
-  private static Charset charset(byte[] bytes) {
-    if (bytes.length < 2) {
-      return StandardCharsets.UTF_8;
-    }
-    if (bytes[0] == 0 || (bytes[0] & 0xfe) == 0xfe) {
-      return StandardCharsets.UTF_16;
-    }
-    return bytes[1] == 0 ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_8;
+  /**
+   * Returns the text without surrounding white space.
+   *
+   * @param source names the bytes in a refusal
+   */
+  public static String text(String source, byte[] bytes) throws IOException {
+    return new String(MarkedText.toUtf8(source, bytes), StandardCharsets.UTF_8).strip();
   }
 
   private static Statement signed(String text, String type, Trust trust, Instant now) {

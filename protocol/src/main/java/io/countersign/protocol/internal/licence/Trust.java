@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.internal.text.MarkedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -107,7 +108,7 @@ public record Trust(List<Issuer> issuers, List<String> linkKeys) {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(MAX_BYTES + 1);
       require(bytes.length <= MAX_BYTES, "a trust file has at most 1 MiB");
-      return parse(Licences.decode(bytes));
+      return parse(new String(MarkedText.toUtf8(file.toString(), bytes), StandardCharsets.UTF_8));
     }
   }
 

@@ -1,4 +1,7 @@
-/** Text for messages: {@link Printable} and {@link Causes}. Not part of the public API. */
+/**
+ * Text for messages ({@link Printable}, {@link Causes}) and from files ({@link MarkedText}). Not
+ * part of the public API.
+ */
 @NullMarked
 package io.countersign.protocol.internal.text;
 

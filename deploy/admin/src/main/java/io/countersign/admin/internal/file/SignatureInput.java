@@ -3,7 +3,7 @@ package io.countersign.admin.internal.file;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.client.internal.format.DetachedSignatures;
-import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.internal.text.MarkedText;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
@@ -110,8 +110,13 @@ public final class SignatureInput {
     }
   }
 
-  private static String latin1(byte[] bytes) throws IOException {
-    return new String(TextFile.toUtf8(bytes), StandardCharsets.ISO_8859_1);
+  /** Returns "" for raw bytes that begin like UTF-16 by chance. */
+  private static String latin1(byte[] bytes) {
+    try {
+      return new String(MarkedText.toUtf8("the signature", bytes), StandardCharsets.ISO_8859_1);
+    } catch (IOException notText) {
+      return "";
+    }
   }
 
   /**
@@ -129,7 +134,10 @@ public final class SignatureInput {
     // Raw bytes may begin like a byte-order mark by chance, so they are decoded only if all is
     // text.
     String text = latin1(raw);
-    byte[] bytes = TEXT.matcher(text).matches() ? decoded(file, text) : unended(raw, isLength);
+    byte[] bytes =
+        !text.isEmpty() && TEXT.matcher(text).matches()
+            ? decoded(file, text)
+            : unended(raw, isLength);
     if (HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, 20)).contains(CMS)) {
       throw unsupported(file, "is a CMS signature", "give it as a regular file, in DER or PEM");
     }

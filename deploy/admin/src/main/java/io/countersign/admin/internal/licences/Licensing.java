@@ -52,10 +52,11 @@ public record Licensing(Session session, Ring.KeySet signer, String until) {
 
   static boolean supersedes(Latest latest, Octets content) {
     try {
-      return Statement.unverified(Licences.text(content.toByteArray())) instanceof Latest former
+      return Statement.unverified(Licences.text("the statement", content.toByteArray()))
+              instanceof Latest former
           && former.product().equals(latest.product())
           && !latest.version().isOlderThan(former.version());
-    } catch (EvidenceException other) {
+    } catch (IOException | EvidenceException other) {
       return false;
     }
   }

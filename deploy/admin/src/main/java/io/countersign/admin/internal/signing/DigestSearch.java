@@ -1,10 +1,12 @@
 package io.countersign.admin.internal.signing;
 
 import io.countersign.client.internal.DocumentDigests;
+import io.countersign.protocol.internal.text.MarkedText;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -85,9 +87,8 @@ final class DigestSearch {
   }
 
   static boolean isText(byte[] head) {
-    boolean utf16 =
-        head.length > 1 && Set.of("fffe", "feff").contains(HexFormat.of().formatHex(head, 0, 2));
-    return utf16 || IntStream.range(0, head.length).allMatch(at -> head[at] != 0);
+    return MarkedText.isUtf16(ByteBuffer.wrap(head))
+        || IntStream.range(0, head.length).allMatch(at -> head[at] != 0);
   }
 
   /** Returns the file whose digest is in a run of Base64 characters. */

@@ -1,12 +1,11 @@
 package io.countersign.admin.internal.signing;
 
-import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.client.internal.format.FormatText;
 import io.countersign.protocol.internal.subject.SignedPath;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -85,10 +84,9 @@ final class IndexText {
         return Optional.empty();
       }
       in.reset();
-      byte[] bytes = TextFile.toUtf8(in.readNBytes(DigestSearch.MAX_BYTES));
       return Optional.of(
           new IndexText(
-              new String(bytes, StandardCharsets.UTF_8),
+              FormatText.of(in.readNBytes(DigestSearch.MAX_BYTES)),
               OTHER_HASH.matcher(String.valueOf(file.getFileName())).matches()));
     } catch (ZipException | EOFException notGzip) {
       return Optional.empty();

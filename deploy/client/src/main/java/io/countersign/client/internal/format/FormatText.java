@@ -1,6 +1,6 @@
 package io.countersign.client.internal.format;
 
-import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.internal.text.MarkedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -13,7 +13,7 @@ public final class FormatText {
   /** Decodes by the byte-order mark, or as UTF-8. Bytes that are not text give no match. */
   public static String of(byte[] bytes) {
     try {
-      return new String(TextFile.toUtf8(bytes), StandardCharsets.UTF_8);
+      return new String(MarkedText.toUtf8("the file", bytes), StandardCharsets.UTF_8);
     } catch (IOException notText) {
       return "";
     }

@@ -27,11 +27,11 @@ import io.countersign.client.internal.format.FoundSignature;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.format.WithEvidence;
-import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.ed25519.Ed25519Keys;
+import io.countersign.protocol.internal.text.MarkedText;
 import io.countersign.protocol.internal.x509.MessageVerifier;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -147,7 +147,7 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
       throw new FormatException("the file is empty, and a JWS without a payload means detached");
     }
     if (terms.parameter(TYP).filter(JwsFormat::isJwt).isPresent()) {
-      Claims.check(TextFile.toUtf8(payload));
+      Claims.check(MarkedText.toUtf8(input.toString(), payload));
       payload = trimmed(payload);
     }
     String text = header(terms, chain).toBase64URL() + "." + Base64URL.encode(payload);
@@ -175,7 +175,7 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
   /** Removes what editors add to a JSON file: a byte-order mark and white space around it. */
   private static byte[] trimmed(byte[] file) {
     try {
-      String bytes = new String(TextFile.toUtf8(file), StandardCharsets.ISO_8859_1);
+      String bytes = new String(MarkedText.toUtf8("the claims", file), StandardCharsets.ISO_8859_1);
       return bytes.strip().getBytes(StandardCharsets.ISO_8859_1);
     } catch (IOException notText) {
       return file;

@@ -1,6 +1,6 @@
 package io.countersign.client.internal.openpgp;
 
-import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.internal.text.MarkedText;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -75,7 +75,7 @@ final class Armor {
     if (isBinary(file) || firstTag(file) == PacketTags.SECRET_KEY) {
       return List.of(file);
     }
-    String text = new String(TextFile.toUtf8(file), StandardCharsets.ISO_8859_1);
+    String text = new String(MarkedText.toUtf8("the file", file), StandardCharsets.ISO_8859_1);
     String[] pieces = text.split(BEFORE_BLOCK + header, -1);
     if (pieces.length > 1 && text.indexOf(0) >= 0) {
       throw new IOException("armor and binary packets are mixed");

@@ -26,6 +26,7 @@ import io.countersign.protocol.evidence.internal.quorum.Comparison;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.internal.record.TrustAnchor;
+import io.countersign.protocol.internal.text.MarkedText;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
@@ -209,7 +210,7 @@ record Rendering(VerifiedRecords records, int maxBytes) {
   Reply evidence(WebRoute.Call call, FormatKeys keys) throws IOException, InterruptedException {
     Octets pin = records.ring(call).genesis();
     Posted posted = Posted.of(call.body().read());
-    String text = posted.text("evidence").replaceFirst("^\uFEFF", "").strip() + "\n";
+    String text = MarkedText.withoutMark(posted.text("evidence")).strip() + "\n";
     Optional<Posted> document = posted.part("document");
     Optional<Octets> signature = posted.optionalBytes("signature");
     try {

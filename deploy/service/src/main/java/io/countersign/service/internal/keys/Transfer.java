@@ -15,6 +15,7 @@ import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.OctetSequenceKey;
 import com.nimbusds.jose.jwk.RSAKey;
+import io.countersign.protocol.internal.text.MarkedText;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.GeneralSecurityException;
 import java.security.Key;
@@ -99,7 +100,7 @@ final class Transfer {
     }
     JWEObject jwe;
     try {
-      jwe = JWEObject.parse(text.replace("\uFEFF", "").strip());
+      jwe = JWEObject.parse(MarkedText.withoutMark(text.strip()).strip());
     } catch (ParseException | RuntimeException | StackOverflowError e) {
       throw KeyException.refused("the wrapped key is not a JWE in compact serialization");
     }
@@ -129,7 +130,7 @@ final class Transfer {
 
   private static Material material(String json, KeyType type) {
     try {
-      JWK jwk = JWK.parse(json.replace("\uFEFF", ""));
+      JWK jwk = JWK.parse(MarkedText.withoutMark(json));
       if (type.isSecret()) {
         if (jwk instanceof OctetSequenceKey secret && fits(secret.size(), type)) {
           return new Material(secret.toByteArray(), Octets.EMPTY);

@@ -3,6 +3,7 @@ package io.countersign.service.internal.logon;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.internal.text.MarkedText;
 import io.countersign.service.internal.policy.Workload;
 
 /**
@@ -28,7 +29,7 @@ public record Credentials(String name, String secret) {
         // A token comes from a file, perhaps with a byte-order mark and a line end.
         return new Credentials(
             json.path("name").asText(),
-            secret.equals("token") ? text.replace("\uFEFF", "").strip() : text);
+            secret.equals("token") ? MarkedText.withoutMark(text.strip()).strip() : text);
       }
     } catch (EvidenceException mayQuoteThePassword) {
       throw Failures.malformed();

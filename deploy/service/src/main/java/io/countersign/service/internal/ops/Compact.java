@@ -1,5 +1,7 @@
 package io.countersign.service.internal.ops;
 
+import io.countersign.protocol.internal.text.MarkedText;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
@@ -7,8 +9,6 @@ import java.util.Base64;
 /** JOSE's compact serialization, on bytes. Each value has exactly one encoding. */
 final class Compact {
   static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
-
-  private static final byte[] BYTE_ORDER_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
 
   private Compact() {}
 
@@ -26,10 +26,14 @@ final class Compact {
   }
 
   /** Returns the encoded parts. A byte order mark and white space around the text are ignored. */
-  static byte[][] split(byte[] text, int count) {
-    int mark = BYTE_ORDER_MARK.length;
-    int start =
-        text.length >= mark && Arrays.equals(text, 0, mark, BYTE_ORDER_MARK, 0, mark) ? mark : 0;
+  static byte[][] split(byte[] given, int count) {
+    byte[] text;
+    try {
+      text = MarkedText.toUtf8("the data", given);
+    } catch (IOException notText) {
+      throw Rejected.malformed();
+    }
+    int start = 0;
     int end = text.length;
     while (start < end && Character.isWhitespace(text[start])) {
       start++;

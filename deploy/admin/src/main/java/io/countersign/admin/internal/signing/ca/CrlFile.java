@@ -9,7 +9,7 @@ import io.countersign.client.ca.RevocationList;
 import io.countersign.client.ca.RevocationReason;
 import io.countersign.client.ca.internal.PkiFile;
 import io.countersign.client.ca.internal.Searches;
-import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.internal.text.MarkedText;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -102,7 +102,9 @@ public record CrlFile(OutputFile file, Optional<RevocationList> published, boole
 
   /** Servers often read the CRLs of a whole chain from one file. */
   private static void requireNothingElse(Path file) throws IOException {
-    String text = new String(TextFile.toUtf8(Files.readAllBytes(file)), StandardCharsets.UTF_8);
+    String text =
+        new String(
+            MarkedText.toUtf8(file.toString(), Files.readAllBytes(file)), StandardCharsets.UTF_8);
     if (text.indexOf("-----BEGIN") != text.lastIndexOf("-----BEGIN")
         || PkiFile.CRL.read(file).size() > 1) {
       throw new AdminException(

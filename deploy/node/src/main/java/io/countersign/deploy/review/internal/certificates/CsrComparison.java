@@ -3,10 +3,10 @@ package io.countersign.deploy.review.internal.certificates;
 import io.countersign.client.ca.CertificateRequest;
 import io.countersign.client.ca.internal.PkiFile;
 import io.countersign.client.internal.formats.ForeignTrailer;
-import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.review.internal.Headline;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.protocol.internal.text.MarkedText;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ public record CsrComparison(List<String> differences) {
   public static Optional<CsrComparison> of(Octets content, Octets copy) {
     try {
       List<byte[]> found =
-          PkiFile.REQUEST.parse(Path.of("copy"), TextFile.toUtf8(copy.toByteArray()));
+          PkiFile.REQUEST.parse(Path.of("copy"), MarkedText.toUtf8("copy", copy.toByteArray()));
       if (found.size() != 1 || ForeignTrailer.ends(content)) {
         return Optional.empty();
       }
@@ -65,7 +65,9 @@ public record CsrComparison(List<String> differences) {
   /** Returns true if a file has the form of a CSR, whether or not that is valid. */
   public static boolean isRequest(Octets copy) {
     try {
-      return PkiFile.REQUEST.parse(Path.of("copy"), TextFile.toUtf8(copy.toByteArray())).stream()
+      return PkiFile.REQUEST
+          .parse(Path.of("copy"), MarkedText.toUtf8("copy", copy.toByteArray()))
+          .stream()
           .anyMatch(der -> REQUEST_START.matcher(Octets.of(der).hex()).lookingAt());
     } catch (IOException | IllegalArgumentException somethingElse) {
       return false;

@@ -1,5 +1,6 @@
 package io.countersign.deploy.review.internal.documents;
 
+import io.countersign.protocol.internal.text.MarkedText;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -29,7 +30,7 @@ public final class ChecksumList {
    * sha256sum.
    */
   public static List<Line> lines(String text) {
-    String[] rows = text.replaceFirst("^\uFEFF", "").split("\r?\n", -1);
+    String[] rows = MarkedText.withoutMark(text).split("\r?\n", -1);
     List<Line> lines =
         IntStream.range(0, rows.length)
             .filter(i -> !rows[i].isBlank())

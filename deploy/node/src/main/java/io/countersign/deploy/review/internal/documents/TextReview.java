@@ -1,9 +1,9 @@
 package io.countersign.deploy.review.internal.documents;
 
-import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.review.internal.Page;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.internal.text.MarkedText;
 import io.countersign.protocol.internal.text.Plural;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -65,7 +65,7 @@ public final class TextReview {
 
   private static Optional<String> decoded(byte[] bytes) {
     try {
-      ByteBuffer utf8 = ByteBuffer.wrap(TextFile.toUtf8(bytes));
+      ByteBuffer utf8 = ByteBuffer.wrap(MarkedText.toUtf8("the text", bytes));
       return Optional.of(StandardCharsets.UTF_8.newDecoder().decode(utf8).toString())
           .filter(text -> text.indexOf('\0') < 0);
     } catch (IOException notText) {

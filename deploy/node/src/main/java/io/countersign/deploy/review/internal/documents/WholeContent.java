@@ -78,7 +78,8 @@ public final class WholeContent {
   /** Returns false for UTF-16 beyond Latin-1, because almost any bytes can be displayed as that. */
   private static boolean hasOneReading(byte[] text) {
     String displayed = FormatText.of(text);
-    return FormatText.plain(text).isPresent() || displayed.chars().allMatch(unit -> unit <= 0xff);
+    return FormatText.plain(text).isPresent()
+        || (!displayed.isEmpty() && displayed.chars().allMatch(unit -> unit <= 0xff));
   }
 
   private static boolean isKeySignature(
