@@ -5,7 +5,6 @@ import io.countersign.deploy.byzantine.LyingDevice;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.internal.DeviceConfig;
-import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.device.ShareVault;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.log.LogStore;
@@ -89,7 +88,7 @@ public final class TestBuild {
 
     @Override
     NodePart open(NodeConfig config, NodeKeys keys, Clock clock) {
-      DeviceConfig device = NodeConfigs.device(config);
+      DeviceConfig device = config.device();
       ShareVault vault =
           new DeviceShares(device, keys.ring(), config.node(), Engines.best(), Optional.empty())
               .open();

@@ -32,115 +32,79 @@ import java.util.function.BiFunction;
  * names secret files but holds no secret, and the modules below {@code deploy} never see it. See
  * {@code docs/reference/configuration.md}.
  *
- * @param ring name of the ring
- * @param node this node's name in the configuration record
- * @param recordFile configuration record 0, a compact JWS
- * @param recordPin SHA-256 of that record's payload
- * @param listen the address at which other nodes reach this one, as in the configuration record
- * @param identity P-256 signature key, PEM
- * @param agreement P-256 agreement key, PEM
- * @param tls the TLS key and certificate
- * @param log directory of the audit log
+ * @param common the settings that every role has
  * @param part the role-specific settings
- * @param bind the local addresses of its sockets
- * @param retention the age at which parts of the audit log, and a coordinator's ended requests,
- *     move to archives
+ * @param apiBind the local address of a coordinator's API; if empty, {@link CoordinatorPart#api}
  */
-public record NodeConfig(
-    String ring,
-    String node,
-    Path recordFile,
-    Octets recordPin,
-    Endpoint listen,
-    Path identity,
-    Path agreement,
-    KeyFiles.Tls tls,
-    Path log,
-    Part part,
-    Bind bind,
-    Duration retention) {
-  /** A node with the default retention. */
-  public NodeConfig(
-      String ring,
-      String node,
-      Path recordFile,
-      Octets recordPin,
-      Endpoint listen,
-      Path identity,
-      Path agreement,
-      KeyFiles.Tls tls,
-      Path log,
-      Part part,
-      Bind bind) {
-    this(
-        ring,
-        node,
-        recordFile,
-        recordPin,
-        listen,
-        identity,
-        agreement,
-        tls,
-        log,
-        part,
-        bind,
-        CommonConfig.RETENTION);
+public record NodeConfig(CommonConfig common, Part part, Optional<Endpoint> apiBind) {
+  /** Wraps what a device reads without this type, which refers to the code of every role. */
+  public static NodeConfig of(DeviceConfig device) {
+    CommonConfig common = device.common();
+    Part part =
+        new DevicePart(
+            device.shares(),
+            device.passphrase(),
+            device.engine(),
+            common.isBehindMessageServer(),
+            device.lockOut(),
+            device.guard());
+    return new NodeConfig(common, part, Optional.empty());
   }
 
-  /** A node that binds the addresses at which it is reached. */
-  public NodeConfig(
-      String ring,
-      String node,
-      Path recordFile,
-      Octets recordPin,
-      Endpoint listen,
-      Path identity,
-      Path agreement,
-      KeyFiles.Tls tls,
-      Path log,
-      Part part) {
-    this(
-        ring,
-        node,
-        recordFile,
-        recordPin,
-        listen,
-        identity,
-        agreement,
-        tls,
-        log,
-        part,
-        new Bind(listen, Optional.empty()));
+  /** Returns the settings of a node whose role is device. */
+  public DeviceConfig device() {
+    DevicePart device = (DevicePart) part;
+    return new DeviceConfig(
+        common,
+        device.shares(),
+        device.passphrase(),
+        device.engine(),
+        device.lockOut(),
+        device.guard());
   }
 
-  /**
-   * The local addresses of a node's sockets. Behind NAT, a port mapping or a load balancer they
-   * differ from the announced ones. A guard's is {@link DeviceConfig.Guard#listen}.
-   *
-   * @param listen the cluster port, the message server link, or the UDP port of a heartbeat source
-   *     or satellite
-   * @param api a coordinator's HTTP API; if empty, {@link CoordinatorPart#api}
-   */
-  public record Bind(Endpoint listen, Optional<Endpoint> api) {}
+  public String ring() {
+    return common.ring();
+  }
 
-  /** Returns the node's role. */
+  public String node() {
+    return common.node();
+  }
+
+  public Path recordFile() {
+    return common.recordFile();
+  }
+
+  public Octets recordPin() {
+    return common.recordPin();
+  }
+
+  public Endpoint listen() {
+    return common.listen();
+  }
+
+  public Path identity() {
+    return common.identity();
+  }
+
+  public Path agreement() {
+    return common.agreement();
+  }
+
+  public KeyFiles.Tls tls() {
+    return common.tls();
+  }
+
+  public Path log() {
+    return common.log();
+  }
+
+  public Duration retention() {
+    return common.retention();
+  }
+
   public Role role() {
-    if (part instanceof DevicePart) {
-      return Role.DEVICE;
-    }
-    if (part instanceof HeartbeatPart) {
-      return Role.HEARTBEAT;
-    }
-    if (part instanceof MessageServerPart) {
-      return Role.MESSAGE_SERVER;
-    }
-    if (part instanceof SatellitePart) {
-      return Role.SATELLITE;
-    }
-    if (part instanceof ServicePart) {
-      return Role.SERVICE;
-    }
-    return part instanceof AgentsPart ? Role.AGENTS : Role.COORDINATOR;
+    return common.role();
   }
 
   /**
@@ -148,7 +112,7 @@ public record NodeConfig(
    * member.
    */
   public boolean isBehindMessageServer() {
-    return part instanceof DevicePart device && device.split();
+    return common.isBehindMessageServer();
   }
 
   /** The role-specific settings. */

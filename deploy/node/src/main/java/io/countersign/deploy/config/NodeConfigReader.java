@@ -15,7 +15,6 @@ import io.countersign.deploy.config.internal.DeviceReader;
 import io.countersign.deploy.config.internal.GuardReader;
 import io.countersign.deploy.config.internal.HoconFields;
 import io.countersign.deploy.config.internal.KeyFiles;
-import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.deploy.config.internal.StateFile;
 import io.countersign.deploy.config.internal.VerifiedRecords;
@@ -55,7 +54,7 @@ public final class NodeConfigReader {
     NodeConfig config =
         CommonReader.parse(file, problems, fields -> read(fields, problems))
             .orElseThrow(() -> ConfigException.of(heading, problems));
-    if (config.role() == Role.DEVICE && NodeConfigs.device(config).isErased()) {
+    if (config.role() == Role.DEVICE && config.device().isErased()) {
       throw new ConfigException(
           heading, List.of(DeviceReader.erased(config.node())), false, false, config);
     }
@@ -133,7 +132,7 @@ public final class NodeConfigReader {
   private static NodeConfig read(HoconFields fields, ProblemList problems) {
     String word = fields.text("role");
     if (word.equals(Role.DEVICE.label())) {
-      return NodeConfigs.of(DeviceReader.read(fields, problems));
+      return NodeConfig.of(DeviceReader.read(fields, problems));
     }
     // An unknown role is reported with the role's own settings.
     Role role =
@@ -150,7 +149,7 @@ public final class NodeConfigReader {
             : Optional.empty();
     local.close();
     fields.close();
-    return NodeConfigs.of(common, part, api);
+    return new NodeConfig(common, part, api);
   }
 
   private static Part part(
@@ -255,10 +254,10 @@ public final class NodeConfigReader {
 
   private static void checkFiles(NodeConfig config, ProblemList problems) {
     if (config.part() instanceof DevicePart) {
-      DeviceReader.checkFiles(NodeConfigs.device(config), problems);
+      DeviceReader.checkFiles(config.device(), problems);
       return;
     }
-    CommonReader.checkFiles(NodeConfigs.common(config), problems);
+    CommonReader.checkFiles(config.common(), problems);
     if (config.part() instanceof AgentsPart agents) {
       for (CardFiles card : agents.cards()) {
         problems.secret("card of " + card.agent(), card.card());

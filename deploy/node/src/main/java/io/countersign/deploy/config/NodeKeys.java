@@ -2,7 +2,6 @@ package io.countersign.deploy.config;
 
 import io.countersign.deploy.config.internal.KeyFiles;
 import io.countersign.deploy.config.internal.KeyReader;
-import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.deploy.config.internal.OwnKeys;
 import io.countersign.deploy.config.internal.ProblemList;
 import io.countersign.deploy.config.internal.StateCache;
@@ -71,11 +70,7 @@ public final class NodeKeys implements AutoCloseable {
     ProblemList problems = new ProblemList();
     return require(
         KeyReader.ofNode(
-            NodeConfigs.common(config),
-            known,
-            ring -> checkShape(config, ring, problems),
-            problems,
-            clock),
+            config.common(), known, ring -> checkShape(config, ring, problems), problems, clock),
         problems);
   }
 
@@ -174,11 +169,10 @@ public final class NodeKeys implements AutoCloseable {
       SchedulingNames.check(coordinator.scheduling(), ring, problems);
     }
     if (config.part() instanceof NodeConfig.DevicePart) {
-      KeyReader.checkDevice(NodeConfigs.device(config), ring, problems);
+      KeyReader.checkDevice(config.device(), ring, problems);
     }
     if (config.part() instanceof NodeConfig.ServicePart service) {
-      KeyReader.checkGuard(
-          NodeConfigs.common(config), ring, service.guard().isPresent(), "listen", problems);
+      KeyReader.checkGuard(config.common(), ring, service.guard().isPresent(), "listen", problems);
     }
   }
 }

@@ -155,12 +155,12 @@ public final class HeartbeatSource implements AutoCloseable {
       opened = true;
       return new HeartbeatSource(
           config.node(),
-          config.bind().listen(),
+          config.common().bind(),
           part,
           sealer,
           keys,
           clock,
-          DnsCache.ofThisMachine(config.bind().listen().host()),
+          DnsCache.ofThisMachine(config.common().bind().host()),
           counters,
           log);
     } finally {

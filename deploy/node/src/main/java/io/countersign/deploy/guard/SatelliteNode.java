@@ -103,7 +103,7 @@ public final class SatelliteNode implements AutoCloseable {
       bind(channel);
       channel.configureBlocking(false);
       channel.register(selector, SelectionKey.OP_READ);
-      LOG.info("satellite {} answers at {}", config.node(), config.bind().listen());
+      LOG.info("satellite {} answers at {}", config.node(), config.common().bind());
       Readiness.report();
       ByteBuffer buffer = ByteBuffer.allocate(LONGEST);
       while (!Thread.currentThread().isInterrupted() && !mustEnd()) {
@@ -135,11 +135,11 @@ public final class SatelliteNode implements AutoCloseable {
 
   private void bind(DatagramChannel channel) throws IOException {
     try {
-      BeatPort.bind(channel, config.bind().listen());
+      BeatPort.bind(channel, config.common().bind());
     } catch (IOException e) {
       BindException failed =
           new BindException(
-              "the satellite cannot listen at " + config.bind().listen() + ": " + Causes.of(e));
+              "the satellite cannot listen at " + config.common().bind() + ": " + Causes.of(e));
       failed.initCause(e);
       throw failed;
     }

@@ -19,7 +19,6 @@ import io.countersign.agent.internal.held.HeldHistory;
 import io.countersign.deploy.audit.internal.LogRetention;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
-import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.deploy.node.internal.rebuilder.SiteBuilds;
 import io.countersign.deploy.node.internal.validator.ChallengeCheck;
 import io.countersign.deploy.node.internal.validator.SiteValidator;
@@ -130,7 +129,7 @@ final class AgentsPart implements NodePart {
     RecordMark records = new RecordMark();
     NodeLog log =
         NodeLog.open(
-            LogRetention.store(NodeConfigs.common(config)),
+            LogRetention.store(config.common()),
             LogOwners.of(config.node(), keys.identity()),
             clock,
             LogLimits.SEGMENT_OCTETS,

@@ -38,7 +38,6 @@ import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.NotifyConfig;
-import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.deploy.notify.internal.ApproverNotifier;
 import io.countersign.deploy.review.internal.changes.RecordTitles;
 import io.countersign.deploy.systemd.internal.Readiness;
@@ -126,7 +125,7 @@ final class CoordinatorPart implements NodePart {
       Optional<Path> directory)
       throws IOException {
     String name = config.node();
-    LogStore store = disk.apply(LogRetention.store(NodeConfigs.common(config)));
+    LogStore store = disk.apply(LogRetention.store(config.common()));
     CoordinatorLog log =
         CoordinatorLog.open(store, name, keys.ring(), keys.identity()::sign, clock);
     CoordinatorStorage storage = storage(name, coordinator, keys, log, clock);
@@ -138,7 +137,7 @@ final class CoordinatorPart implements NodePart {
       log.close();
       throw log.unwritable().get(); // Exit, so that another coordinator takes over.
     }
-    Endpoint bind = config.bind().api().orElse(coordinator.api());
+    Endpoint bind = config.apiBind().orElse(coordinator.api());
     return new CoordinatorPart(config, coordinator, bind, keys, log, clock, storage, directory);
   }
 

@@ -4,7 +4,6 @@ import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
-import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.device.AlarmSink;
 import io.countersign.device.DeviceErased;
 import io.countersign.device.DeviceLog;
@@ -56,7 +55,7 @@ public final class DrilledDevice implements AutoCloseable {
       if (e.erased().isEmpty()) {
         throw e;
       }
-      DeviceErasure.finish(NodeConfigs.device(e.erased().get()), clock);
+      DeviceErasure.finish(e.erased().get().device(), clock);
       return Optional.empty();
     }
   }
@@ -69,8 +68,7 @@ public final class DrilledDevice implements AutoCloseable {
     NodeKeys keys = NodeKeys.open(config, clock);
     SecretArithmetic engine = DevicePart.engine(device.engine());
     Supplier<ShareVault> opening =
-        new DeviceShares(
-                NodeConfigs.device(config), keys.ring(), config.node(), engine, Optional.empty())
+        new DeviceShares(config.device(), keys.ring(), config.node(), engine, Optional.empty())
             ::open;
     DeviceLog log = DeviceLog.open(config.log(), config.node(), keys.identity(), clock);
     if (!guarded) {
@@ -78,8 +76,7 @@ public final class DrilledDevice implements AutoCloseable {
     }
     ShareVault vault = ShareVault.closed(engine);
     GuardSetup guard =
-        GuardParts.open(
-            NodeConfigs.device(config), keys.own(), vault, opening, log, AlarmSink.NONE, clock);
+        GuardParts.open(config.device(), keys.own(), vault, opening, log, AlarmSink.NONE, clock);
     return new DrilledDevice(
         keys, log, vault, Optional.of(new GuardDrill(guard, keys.ring(), keys.identity())));
   }

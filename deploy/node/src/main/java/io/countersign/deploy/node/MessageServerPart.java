@@ -6,7 +6,6 @@ import io.countersign.deploy.audit.internal.LogRetention;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
-import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.deploy.link.LinkClient;
 import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
@@ -75,7 +74,7 @@ final class MessageServerPart implements NodePart {
             record -> LockOutMemory.sender(record).or(() -> NodeNotices.topic(record)));
     NodeLog log =
         NodeLog.open(
-            storage.apply(LogRetention.store(NodeConfigs.common(config))),
+            storage.apply(LogRetention.store(config.common())),
             LogOwners.of(config.node(), keys.identity()),
             clock,
             LogLimits.SEGMENT_OCTETS,

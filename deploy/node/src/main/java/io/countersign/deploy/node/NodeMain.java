@@ -7,7 +7,6 @@ import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
-import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.deploy.config.internal.SecretPaths;
 import io.countersign.deploy.guard.HeartbeatSource;
 import io.countersign.deploy.guard.SatelliteNode;
@@ -60,14 +59,14 @@ public final class NodeMain {
   private static NodeExit start(Path conf, Clock clock, NodeParts parts) {
     try {
       NodeConfig config = NodeConfigReader.read(conf);
-      NodeRun.prepare(NodeConfigs.common(config), SecretPaths.of(config));
+      NodeRun.prepare(config.common(), SecretPaths.of(config));
       try (NodeKeys keys = NodeKeys.open(config, clock)) {
         return new NodeMain(conf, Moves.settle(conf, config, keys.ring()), clock, parts).run(keys);
       }
     } catch (ConfigException e) {
       LOG.error("{}", e.getMessage());
       if (e.erased().isPresent()) {
-        DeviceErasure.finish(NodeConfigs.device(e.erased().get()), clock);
+        DeviceErasure.finish(e.erased().get().device(), clock);
         return NodeExit.ERASED;
       }
       return CommonFailures.ofSettings(e.timeOnly(), e.permissionsOnly());
@@ -75,7 +74,7 @@ public final class NodeMain {
   }
 
   private NodeExit run(NodeKeys keys) {
-    NodeRun run = new NodeRun(NodeConfigs.common(config), keys.own(), clock);
+    NodeRun run = new NodeRun(config.common(), keys.own(), clock);
     if (config.part() instanceof NodeConfig.HeartbeatPart part) {
       return run.withoutActors(() -> runHeartbeatSource(part, keys));
     }
@@ -100,7 +99,7 @@ public final class NodeMain {
     } catch (IOException e) {
       throw new NodeStopException(
           NodeExit.UNAVAILABLE,
-          "the heartbeat source cannot send from " + config.bind().listen() + ": " + Causes.of(e),
+          "the heartbeat source cannot send from " + config.common().bind() + ": " + Causes.of(e),
           e);
     } catch (IllegalArgumentException e) {
       throw new NodeStopException(NodeExit.CONFIG, String.valueOf(e.getMessage()), e);

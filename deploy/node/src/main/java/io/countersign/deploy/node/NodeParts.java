@@ -3,7 +3,6 @@ package io.countersign.deploy.node;
 import io.countersign.coordinator.journal.JournalStore;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
-import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.protocol.log.LogStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +30,7 @@ class NodeParts {
    */
   NodePart open(NodeConfig config, NodeKeys keys, Clock clock) throws IOException {
     if (config.part() instanceof NodeConfig.DevicePart) {
-      return DevicePart.open(NodeConfigs.device(config), keys.own(), clock, this::log);
+      return DevicePart.open(config.device(), keys.own(), clock, this::log);
     }
     if (config.part() instanceof NodeConfig.AgentsPart agents) {
       AgentsPart part = AgentsPart.open(config, agents, keys, clock);

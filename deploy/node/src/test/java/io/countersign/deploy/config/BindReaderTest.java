@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,11 +53,10 @@ class BindReaderTest {
 
   @Test
   void withoutItANodeBindsWhatItAnnounces() throws IOException {
-    assertThat(read(COORDINATOR).bind())
-        .isEqualTo(
-            new NodeConfig.Bind(
-                new Endpoint("node.example", 25520),
-                Optional.of(new Endpoint("api.example", 443))));
+    NodeConfig config = read(COORDINATOR);
+
+    assertThat(config.common().bind()).isEqualTo(new Endpoint("node.example", 25520));
+    assertThat(config.apiBind()).contains(new Endpoint("api.example", 443));
   }
 
   @Test
@@ -66,7 +64,7 @@ class BindReaderTest {
     NodeConfig config = read(DEVICE + "bind { host = \"0.0.0.0\" }");
 
     assertThat(config.listen()).hasToString("node.example:25520");
-    assertThat(config.bind().listen()).hasToString("0.0.0.0:25520");
+    assertThat(config.common().bind()).hasToString("0.0.0.0:25520");
     assertThat(((NodeConfig.DevicePart) config.part()).guard().orElseThrow().listen())
         .hasToString("0.0.0.0:25521");
   }
@@ -100,8 +98,8 @@ class BindReaderTest {
     NodeConfig config =
         read(COORDINATOR + "bind { host = \"::\", listen.host = \"10.0.0.5\", api.port = 8443 }");
 
-    assertThat(config.bind().listen()).hasToString("10.0.0.5:25520");
-    assertThat(config.bind().api()).contains(new Endpoint("::", 8443));
+    assertThat(config.common().bind()).hasToString("10.0.0.5:25520");
+    assertThat(config.apiBind()).contains(new Endpoint("::", 8443));
     assertThat(((NodeConfig.CoordinatorPart) config.part()).api()).hasToString("api.example:443");
   }
 

@@ -9,7 +9,6 @@ import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.internal.DeviceConfig;
-import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.deploy.guard.BootClock;
 import io.countersign.deploy.guard.MarkFile;
 import io.countersign.deploy.local.RingFolder;
@@ -64,7 +63,7 @@ class GuardPartsIT {
     SecretArithmetic engine = DevicePart.engine("java");
     try (ShareVault vault = ShareVault.closed(engine)) {
       return GuardParts.open(
-          NodeConfigs.device(config),
+          config.device(),
           keys.own(),
           vault,
           () -> ShareVault.closed(engine),
@@ -96,22 +95,15 @@ class GuardPartsIT {
   private static NodeConfig with(
       NodeConfig config, NodeConfig.DevicePart device, Optional<DeviceConfig.Guard> guard) {
     return new NodeConfig(
-        config.ring(),
-        config.node(),
-        config.recordFile(),
-        config.recordPin(),
-        config.listen(),
-        config.identity(),
-        config.agreement(),
-        config.tls(),
-        config.log(),
+        config.common(),
         new NodeConfig.DevicePart(
             device.shares(),
-            device.passphraseFile(),
+            device.passphrase(),
             device.engine(),
             device.split(),
             device.lockOut(),
-            guard));
+            guard),
+        Optional.empty());
   }
 
   @Test

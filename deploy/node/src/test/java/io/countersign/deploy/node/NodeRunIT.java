@@ -12,7 +12,6 @@ import io.countersign.deploy.ceremony.TestRing;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
-import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.protocol.evidence.InterimCoordinator;
 import io.countersign.protocol.evidence.Ring;
@@ -81,7 +80,7 @@ class NodeRunIT {
     RingRecord.PartyEntry changed = otherKeys();
     try (NodeKeys keys = NodeKeys.open(config, CLOCK)) {
       NodeExit exit =
-          new NodeRun(NodeConfigs.common(config), keys.own(), CLOCK)
+          new NodeRun(config.common(), keys.own(), CLOCK)
               .withActors(
                   () -> removedAfterChange(keys.ring(), changed),
                   ActorSystemSetup.empty(),

@@ -9,7 +9,6 @@ import io.countersign.deploy.client.SatelliteClient;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
-import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.deploy.guard.SatelliteNode;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
@@ -123,7 +122,7 @@ class SatelliteNodeIT {
     NodeConfig config = NodeConfigReader.read(folder.node("amber").config());
     BlockingQueue<byte[]> answers = new LinkedBlockingQueue<>();
     try (NodeKeys keys = NodeKeys.open(config, CLOCK)) {
-      SatelliteSetup setup = DeviceSatellites.setup(NodeConfigs.common(config), keys.own());
+      SatelliteSetup setup = DeviceSatellites.setup(config.common(), keys.own());
       try (SatelliteAsker asker = setup.asker();
           Closeable listening = setup.link().listen(answers::add)) {
         assertThat(listening).isNotNull();

@@ -226,7 +226,7 @@ final class HostedNode {
   }
 
   private Optional<Finding> address(NodeConfig config) throws IOException {
-    int port = config.bind().listen().port();
+    int port = config.common().bind().port();
     boolean udp = party.role() == Role.HEARTBEAT || party.role() == Role.SATELLITE;
     List<InetAddress> bound = host.listeners(udp ? "udp" : "tcp", port);
     if (bound.isEmpty()) {

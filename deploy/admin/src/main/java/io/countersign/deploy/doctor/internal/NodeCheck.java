@@ -304,7 +304,7 @@ final class NodeCheck {
 
   /** Checks that a stopped node could bind its address. */
   private static Diagnosis address(NodeConfig config) {
-    Endpoint listen = config.bind().listen();
+    Endpoint listen = config.common().bind();
     if (config.role() == Role.HEARTBEAT || config.role() == Role.SATELLITE) {
       return Diagnoses.good("address", listen + " is a UDP address, which is not checked");
     }

@@ -11,7 +11,7 @@ public final class SecretPaths {
 
   /** Returns the files that the configuration names, without the shares' passphrase. */
   public static List<Path> of(NodeConfig config) {
-    List<Path> files = new ArrayList<>(NodeConfigs.common(config).secretFiles());
+    List<Path> files = new ArrayList<>(config.common().secretFiles());
     if (config.part() instanceof NodeConfig.AgentsPart agents) {
       agents.cards().forEach(one -> files.addAll(List.of(one.card(), one.pinFile())));
     }

@@ -3,7 +3,6 @@ package io.countersign.deploy.membership.internal;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.internal.CommonConfig;
-import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.net.Network;
 import java.nio.file.Path;
@@ -22,7 +21,7 @@ public final class Moves {
    * record.
    */
   public static NodeConfig applied(NodeConfig config, Ring ring) {
-    CommonConfig moved = OwnHost.moved(NodeConfigs.common(config), ring);
+    CommonConfig moved = OwnHost.moved(config.common(), ring);
     UnaryOperator<Endpoint> host = OwnHost.following(config.listen(), moved.listen());
     return at(config, moved, host);
   }
@@ -30,25 +29,25 @@ public final class Moves {
   /** Returns the configuration with which a node runs, and announces its host to this process. */
   public static NodeConfig settle(Path conf, NodeConfig stored, Ring ring) {
     NodeConfig config = bound(new OwnHost(new Network()), conf, applied(stored, ring));
-    OwnHost.announce(NodeConfigs.common(config), ring);
+    OwnHost.announce(config.common(), ring);
     return config;
   }
 
   /** Returns the configuration with the addresses to bind: see {@link OwnHost#binding}. */
   public static NodeConfig bound(OwnHost host, Path conf, NodeConfig config) {
     UnaryOperator<Endpoint> own = host.binding(conf, config.listen());
-    CommonConfig common = NodeConfigs.common(config).withBind(own);
+    CommonConfig common = config.common().withBind(own);
     return config.part() instanceof NodeConfig.CoordinatorPart coordinator
-        ? NodeConfigs.of(
-            common, coordinator, config.bind().api().map(host.binding(conf, coordinator.api())))
+        ? new NodeConfig(
+            common, coordinator, config.apiBind().map(host.binding(conf, coordinator.api())))
         : at(config, common, own);
   }
 
   private static NodeConfig at(
       NodeConfig config, CommonConfig common, UnaryOperator<Endpoint> host) {
     return config.part() instanceof NodeConfig.DevicePart
-        ? NodeConfigs.of(NodeConfigs.device(config).withCommon(common, host))
-        : NodeConfigs.of(common, part(config.part(), host), config.bind().api().map(host));
+        ? NodeConfig.of(config.device().withCommon(common, host))
+        : new NodeConfig(common, part(config.part(), host), config.apiBind().map(host));
   }
 
   private static NodeConfig.Part part(NodeConfig.Part part, UnaryOperator<Endpoint> host) {

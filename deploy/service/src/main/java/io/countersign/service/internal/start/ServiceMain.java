@@ -73,7 +73,7 @@ public final class ServiceMain implements ServiceRole {
     @Override
     public AutoCloseable listen(LifeCycle service, Authenticator authenticator, Audit audit) {
       URI url = part.url().orElseGet(() -> URI.create("https://" + config.listen()));
-      Endpoint local = config.bind().listen();
+      Endpoint local = config.common().bind();
       WebCertificate tls = load(url);
       inUse = Optional.of(tls);
       List<WebRoute> operators = new ArrayList<>();

@@ -15,6 +15,7 @@ import io.countersign.agent.ApproverCard;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.PassphraseSource;
+import io.countersign.deploy.config.internal.CommonConfig;
 import io.countersign.deploy.config.internal.DeviceConfig;
 import io.countersign.deploy.config.internal.KeyFiles;
 import io.countersign.deploy.local.RingFolder;
@@ -25,6 +26,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyReceipt;
 import io.countersign.protocol.internal.backup.CopyReceipts;
@@ -492,19 +494,26 @@ class BackupIT {
 
   private List<String> settings(NodeConfig.Part part) {
     Path in = folder.resolve("file");
+    Endpoint address = new Endpoint("127.0.0.1", 1);
     return new RestoredSettings(folder)
         .require(
             new NodeConfig(
-                "local",
-                DEVICE,
-                folder.resolve("ring.jws"),
-                MADE.pin(),
-                new Endpoint("127.0.0.1", 1),
-                in,
-                in,
-                new KeyFiles.Tls(in, in),
-                in,
-                part),
+                new CommonConfig(
+                    "local",
+                    DEVICE,
+                    part instanceof NodeConfig.DevicePart ? Role.DEVICE : Role.AGENTS,
+                    folder.resolve("ring.jws"),
+                    MADE.pin(),
+                    in,
+                    in,
+                    new KeyFiles.Tls(in, in),
+                    in,
+                    CommonConfig.RETENTION,
+                    address,
+                    address,
+                    false),
+                part,
+                Optional.empty()),
             DEVICE);
   }
 

@@ -164,7 +164,7 @@ class InstallationTest {
     NodeConfig config = NodeConfigReader.read(folder().node("bots").config());
     try (NodeKeys keys = NodeKeys.open(config, Clock.systemUTC())) {
       NodeConfig moved = Moves.applied(config, keys.ring());
-      assertThat(List.of(moved.listen(), moved.bind().listen()))
+      assertThat(List.of(moved.listen(), moved.common().bind()))
           .containsOnly(new Endpoint("b.example", 7002));
     }
     assertThat(started.change().orElseThrow()).contains("b.example:7002");

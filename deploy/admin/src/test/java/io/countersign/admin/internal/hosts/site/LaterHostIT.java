@@ -126,7 +126,7 @@ class LaterHostIT {
         .containsExactly("fra2", "fra2-pulse");
     NodeConfig source =
         NodeConfigReader.read(RingFolder.of(home, ring.name()).node("fra2-pulse").config());
-    assertThat(source.bind().listen()).hasToString("0.0.0.0:7102");
+    assertThat(source.common().bind()).hasToString("0.0.0.0:7102");
     assertThat(((NodeConfig.HeartbeatPart) source.part()).targets())
         .extracting(target -> target.address().toString())
         .contains("ams.example:7101", "203.0.113.7:7101");
