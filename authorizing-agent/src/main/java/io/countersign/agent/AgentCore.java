@@ -50,10 +50,6 @@ final class AgentCore {
   private final AgentLimits limits;
   private final Builds builds;
 
-  AgentCore(Ring ring, Ring.Agent agent, ApprovalPolicy policy, AgentLimits limits) {
-    this(ring, agent, policy, limits, Builds.NONE);
-  }
-
   AgentCore(Ring ring, Ring.Agent agent, ApprovalPolicy policy, AgentLimits limits, Builds builds) {
     this.agent = agent.name();
     this.serial = agent.serial();

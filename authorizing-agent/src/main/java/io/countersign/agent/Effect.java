@@ -27,22 +27,7 @@ sealed interface Effect {
       Optional<String> after,
       String comment,
       Optional<Seen> seen)
-      implements Effect {
-    /** Asks for an approval that does not state what was seen. */
-    public SignWithCard(Octets request, Approval approval, Optional<String> after, String comment) {
-      this(request, approval, after, comment, Optional.empty());
-    }
-
-    /** Asks for an approval without a comment. */
-    public SignWithCard(Octets request, Approval approval, Optional<String> after) {
-      this(request, approval, after, "");
-    }
-
-    /** Asks for an approval of version 1. */
-    public SignWithCard(Octets request, Approval approval) {
-      this(request, approval, Optional.empty());
-    }
-  }
+      implements Effect {}
 
   /**
    * Appends an approval to the audit log (I7), and reports {@link Input.Synced} when it is durable.

@@ -11,11 +11,7 @@ sealed interface Input {
 
   /** A coordinator requests an approval that follows those in {@code chain}, if any. */
   record Asked(String from, AgentProtocol.AskApproval ask, List<String> chain, Instant now)
-      implements Input {
-    public Asked(String from, AgentProtocol.AskApproval ask, Instant now) {
-      this(from, ask, List.of(), now);
-    }
-  }
+      implements Input {}
 
   /**
    * The card has signed.

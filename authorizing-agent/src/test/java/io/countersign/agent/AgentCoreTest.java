@@ -9,6 +9,7 @@ import static io.countersign.agent.Asking.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.agent.Asking.Draft;
+import io.countersign.agent.internal.Builds;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
@@ -75,7 +76,7 @@ class AgentCoreTest {
   void answersAllWhoAskedWhileTheCardWasSigning() {
     AskApproval question = ask(Asking.request(1));
     Effect.SignWithCard sign = signs(asked(question));
-    Step second = core.step(memory, new Input.Asked("coordinator-2", question, NOW));
+    Step second = core.step(memory, new Input.Asked("coordinator-2", question, List.of(), NOW));
     memory = second.memory();
     assertThat(second.effects()).isEmpty();
     List<Effect> effects = cardSigns(sign);
@@ -151,7 +152,8 @@ class AgentCoreTest {
   @Test
   void theRefusePolicyDeclinesTemporarily() {
     AgentCore holiday = core(RING.ring(), AgentPolicy.REFUSE);
-    Step step = holiday.step(memory, new Input.Asked(COORDINATOR, ask(Asking.request(1)), NOW));
+    Step step =
+        holiday.step(memory, new Input.Asked(COORDINATOR, ask(Asking.request(1)), List.of(), NOW));
     Declined declined = declined(step.effects());
     assertThat(declined.lasting()).isFalse();
     assertThat(declined.refusal().code()).isEqualTo(Refusal.Code.NOT_AUTHORIZED);
@@ -274,7 +276,7 @@ class AgentCoreTest {
               seen.add(verified.ring().sequence());
               return new ApprovalPolicy.Defer();
             });
-    Input input = new Input.Asked(COORDINATOR, ask(Asking.request(1)), NOW);
+    Input input = new Input.Asked(COORDINATOR, ask(Asking.request(1)), List.of(), NOW);
 
     assertThat(changing.step(memory, input).effects()).isEmpty();
     assertThat(seen).containsExactly(ring.sequence() - 1);
@@ -337,7 +339,7 @@ class AgentCoreTest {
     SignedRequest request = Asking.request(1);
     cardSigns(signs(asked(ask(request))));
     AgentCore revoked = core(Keys.withAgent(AGENT, Keys::revoked), AgentPolicy.AUTO);
-    Step step = revoked.step(memory, new Input.Asked(COORDINATOR, ask(request), NOW));
+    Step step = revoked.step(memory, new Input.Asked(COORDINATOR, ask(request), List.of(), NOW));
     assertThat(declined(step.effects()).refusal().check()).isEqualTo("agent:revoked");
     Ring expired = Keys.withAgent(AGENT, entry -> Keys.expiring(entry, NOW.getEpochSecond() - 1));
     assertThat(refused(expired, request).check()).isEqualTo("agent:expired");
@@ -360,7 +362,8 @@ class AgentCoreTest {
     long end = NOW.getEpochSecond() + 60;
     AgentCore ending =
         core(Keys.withAgent(AGENT, entry -> Keys.expiring(entry, end)), AgentPolicy.AUTO);
-    Step step = ending.step(memory, new Input.Asked(COORDINATOR, ask(Asking.request(1)), NOW));
+    Step step =
+        ending.step(memory, new Input.Asked(COORDINATOR, ask(Asking.request(1)), List.of(), NOW));
     assertThat(signs(step.effects()).approval().expires()).isEqualTo(end);
   }
 
@@ -379,7 +382,7 @@ class AgentCoreTest {
   }
 
   private static AgentCore core(Ring ring, ApprovalPolicy policy) {
-    return new AgentCore(ring, ring.agent(AGENT).orElseThrow(), policy, LIMITS);
+    return new AgentCore(ring, ring.agent(AGENT).orElseThrow(), policy, LIMITS, Builds.NONE);
   }
 
   private List<Effect> asked(AskApproval question) {
@@ -387,7 +390,7 @@ class AgentCoreTest {
   }
 
   private List<Effect> asked(AskApproval question, Instant now) {
-    Step step = core.step(memory, new Input.Asked(COORDINATOR, question, now));
+    Step step = core.step(memory, new Input.Asked(COORDINATOR, question, List.of(), now));
     memory = step.memory();
     return step.effects();
   }
@@ -436,7 +439,8 @@ class AgentCoreTest {
 
   private Refusal refusedOf(Ring ring, AskApproval question) {
     Step step =
-        core(ring, AgentPolicy.AUTO).step(memory, new Input.Asked(COORDINATOR, question, NOW));
+        core(ring, AgentPolicy.AUTO)
+            .step(memory, new Input.Asked(COORDINATOR, question, List.of(), NOW));
     return refused(step.effects());
   }
 

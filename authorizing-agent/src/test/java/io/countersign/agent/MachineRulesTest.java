@@ -6,6 +6,7 @@ import static io.countersign.agent.Asking.NOW;
 import static io.countersign.agent.Asking.RING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.agent.internal.Builds;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Ring;
@@ -27,7 +28,8 @@ class MachineRulesTest {
   private final Ring ring = RING.freshRing();
   private final TestPeople people = new TestPeople(RING);
   private final Ring.Agent agent = ring.agent(AGENT).orElseThrow();
-  private final AgentCore core = new AgentCore(ring, agent, AgentPolicy.AUTO, AgentLimits.DEFAULT);
+  private final AgentCore core =
+      new AgentCore(ring, agent, AgentPolicy.AUTO, AgentLimits.DEFAULT, Builds.NONE);
   private ApprovalHistory history = emptyHistory();
   private AgentMemory memory = AgentMemory.of(Map.of());
 

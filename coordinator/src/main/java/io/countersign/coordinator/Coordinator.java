@@ -29,7 +29,6 @@ import io.countersign.coordinator.internal.request.RecordOrder;
 import io.countersign.coordinator.internal.support.Replies;
 import io.countersign.coordinator.internal.token.TokenStore;
 import io.countersign.protocol.internal.node.InboundBudget;
-import io.countersign.protocol.wire.SealedEnvelope;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -92,14 +91,6 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     return Behaviors.<Message>setup(context ->
             Behaviors.withTimers(timers -> new Coordinator(context, timers, setup, listener)))
         .narrow();
-  }
-
-  /** Creates an actor that forwards incoming {@link SealedEnvelope}s to a coordinator. */
-  public static Behavior<SealedEnvelope> mailbox(ActorRef<CoordinatorCommand> coordinator) {
-    return Behaviors.receiveMessage(envelope -> {
-      coordinator.tell(new CoordinatorCommand.FromNetwork(envelope));
-      return Behaviors.same();
-    });
   }
 
   @Override

@@ -153,12 +153,7 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
    * @param limit the largest number of ids to return
    */
   record FindIds(String caller, String prefix, int limit, ActorRef<Reply> replyTo)
-      implements CoordinatorCommand {
-    /** Searches without a caller's name share one queue. */
-    public FindIds(String prefix, int limit, ActorRef<Reply> replyTo) {
-      this("", prefix, limit, replyTo);
-    }
-  }
+      implements CoordinatorCommand {}
 
   /** The reply to {@link FindIds}. */
   record Ids(List<Octets> ids) implements Reply {

@@ -62,40 +62,6 @@ public record CountsView(
   /** The time since a device last heard one heartbeat source. */
   public record SourceAge(String device, String source, long millis) {}
 
-  /** Creates a view without heartbeat sources. */
-  public CountsView(
-      long accepted,
-      Map<String, Long> ended,
-      long attempts,
-      long failedAttempts,
-      long partials,
-      Map<String, Long> refusals,
-      List<Culprit> culprits,
-      List<Long> signedWithin,
-      double signedSeconds,
-      int attemptsWaiting,
-      int copiesWaiting,
-      List<NodeAges> nodes,
-      Map<String, Long> certificates,
-      Map<String, Long> cards) {
-    this(
-        accepted,
-        ended,
-        attempts,
-        failedAttempts,
-        partials,
-        refusals,
-        culprits,
-        signedWithin,
-        signedSeconds,
-        attemptsWaiting,
-        copiesWaiting,
-        nodes,
-        certificates,
-        cards,
-        List.of());
-  }
-
   public CountsView {
     sources = List.copyOf(sources);
     nodes = List.copyOf(nodes);

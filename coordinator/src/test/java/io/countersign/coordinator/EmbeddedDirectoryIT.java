@@ -3,6 +3,7 @@ package io.countersign.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.coordinator.internal.history.ChangeTitles;
 import io.countersign.coordinator.internal.history.RequestHistory;
 import io.countersign.coordinator.journal.JournalArchive;
 import io.countersign.coordinator.journal.JournalFile;
@@ -74,7 +75,9 @@ class EmbeddedDirectoryIT {
           if (i == 1) {
             // The compaction will leave this position without meaning.
             EventSource journal = SyncedJournal.get(coordinator.system()).file().source();
-            assertThat(coordinator.history(new RequestHistory.Sources(folder, journal, false)))
+            assertThat(
+                    coordinator.history(
+                        new RequestHistory.Sources(folder, journal, false, ChangeTitles.NONE)))
                 .hasSize(2);
           }
         }
@@ -100,7 +103,7 @@ class EmbeddedDirectoryIT {
 
         var sources =
             new RequestHistory.Sources(
-                folder, SyncedJournal.get(next.system()).file().source(), false);
+                folder, SyncedJournal.get(next.system()).file().source(), false, ChangeTitles.NONE);
         assertThat(next.history(sources))
             .containsExactly(
                 Stream.of(5, 4, 3, 2, 1, 0).map(n -> ended.get(n).hex()).toArray(String[]::new));

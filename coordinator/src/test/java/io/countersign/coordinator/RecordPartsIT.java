@@ -2,6 +2,7 @@ package io.countersign.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.RecordDraft;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -38,14 +39,18 @@ class RecordPartsIT {
         FurtherKey.of(ring, "release", "document")
             .addedTo(made, ring, people, made.identity(TestRing.REQUESTER))
             .record(Instant.now());
-    int parts = RecordDraft.of(ring, wanted, 1, TIGHT).remaining() + 1;
+    int parts =
+        RecordDraft.of(ring, new Configuration(wanted, ring.policy()), 1, TIGHT).remaining() + 1;
     assertThat(parts).isGreaterThan(1);
     MemoryRecords records = MemoryRecords.from(made.text());
 
     try (FakeNet net = new FakeNet(made);
         TestCoordinator coordinator = TestCoordinator.start(made, net, folder, records)) {
       for (int sequence = 1; sequence <= parts; sequence++) {
-        byte[] part = RecordDraft.of(ring, wanted, 1, TIGHT).unsigned().octets();
+        byte[] part =
+            RecordDraft.of(ring, new Configuration(wanted, ring.policy()), 1, TIGHT)
+                .unsigned()
+                .octets();
         sign(coordinator, made.adminRequest(part, Instant.now()), part);
         awaitRecord(sequence);
       }

@@ -234,7 +234,7 @@ class SharedDatabaseIT {
       String prefix = request.id().hex().substring(0, 7);
       assertThat(
               TestCoordinator.await(
-                  successor.ask(to -> new CoordinatorCommand.FindIds(prefix, 9, to))))
+                  successor.ask(to -> new CoordinatorCommand.FindIds("", prefix, 9, to))))
           .isEqualTo(new CoordinatorCommand.Ids(List.of(request.id())));
     }
   }
@@ -282,9 +282,15 @@ class SharedDatabaseIT {
         assertThat(signAsCa(made, successor, TestCrls.crl(3)).reason())
             .contains("drops the revocation");
         CaDatabase.Page page =
-            TestCoordinator.await(service.lookUp(db -> db.certificates(key, "", 1)));
+            TestCoordinator.await(
+                service.lookUp(db ->
+                    db.inventory().search(key, CertificateQuery.all(CertificateType.X509), "", 1)));
         assertThat(page.next()).contains("1");
-        page = TestCoordinator.await(service.lookUp(db -> db.certificates(key, "1", 1)));
+        page =
+            TestCoordinator.await(
+                service.lookUp(db ->
+                    db.inventory()
+                        .search(key, CertificateQuery.all(CertificateType.X509), "1", 1)));
         assertThat(page.certificates()).extracting(c -> c.serial().intValue()).containsExactly(10);
         assertThat(page.next()).isEmpty();
 

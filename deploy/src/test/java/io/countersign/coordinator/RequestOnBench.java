@@ -99,7 +99,7 @@ public final class RequestOnBench {
   }
 
   public List<Sent> submit(SignedRequest request, Octets content, Instant now) {
-    return step(new RequestInput.Submitted(request, Optional.of(content)), now);
+    return step(new RequestInput.Submitted(request, Optional.of(content), List.of()), now);
   }
 
   /** Delivers an authenticated message. */

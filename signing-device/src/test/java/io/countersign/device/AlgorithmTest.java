@@ -16,6 +16,8 @@ import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol.Plan;
 import io.countersign.protocol.wire.DeviceProtocol.Prepare;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a key restricted to PSS signs with no other algorithm. */
@@ -32,7 +34,7 @@ class AlgorithmTest {
   void refusesAnAlgorithmThatTheKeysRecordDoesNotAllow() {
     Prepare pkcs1 = prepare(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256);
 
-    assertThatThrownBy(() -> checks.check(pkcs1, Bench.NOW))
+    assertThatThrownBy(() -> checks.check(pkcs1, Optional.empty(), Bench.NOW))
         .isInstanceOf(RefusalException.class)
         .hasMessageStartingWith("header:alg")
         .hasMessageContaining("RSASSA-PSS-SHA256");
@@ -42,7 +44,8 @@ class AlgorithmTest {
   void takesTheAlgorithmThatIsAllowed() {
     Prepare pss = prepare(SignatureAlgorithm.RSASSA_PSS_SHA256);
 
-    assertThat(checks.check(pss, Bench.NOW).header().octets()).isEqualTo(pss.header());
+    assertThat(checks.check(pss, Optional.empty(), Bench.NOW).header().octets())
+        .isEqualTo(pss.header());
   }
 
   private Prepare prepare(SignatureAlgorithm algorithm) {
@@ -51,7 +54,10 @@ class AlgorithmTest {
     SignedRequest request = PSS_ONLY.request(Bench.DOCUMENT, algorithm, "any", Bench.NOW);
     Plan plan = Bench.plan(record, SigningMode.PARALLEL, 1, 1, 2);
     Octets header =
-        new SessionHeaders(ring).header(key, request.request(), request.id(), plan).hash().octets();
+        new SessionHeaders(ring)
+            .header(key, request.request(), request.id(), plan, OptionalInt.empty())
+            .hash()
+            .octets();
     return new Prepare(
         request.id(), request.jws().text(), Octets.of(Bench.DOCUMENT), plan, header, List.of());
   }

@@ -26,6 +26,7 @@ import io.countersign.protocol.wire.DeviceProtocol.Refused;
 import io.countersign.protocol.wire.DeviceProtocol.Voted;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,7 +77,9 @@ class AutomaticRecordDeviceIT {
     PrepareChecks checks =
         new PrepareChecks(ring, Bench.party(1), new OldShares(), DeviceLimits.DEFAULT);
 
-    assertThatThrownBy(() -> checks.ringRecord(checks.check(prepare, Bench.NOW), prepare.content()))
+    assertThatThrownBy(() ->
+            checks.ringRecord(
+                checks.check(prepare, Optional.empty(), Bench.NOW), prepare.content()))
         .hasMessageContaining("no longer has the new share");
 
     var signer = Bench.TEST_RING.identity(TestRing.COORDINATOR);

@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -159,7 +160,8 @@ final class Bench {
   }
 
   static SessionHeader header(SignedRequest request, Plan plan) {
-    return new SessionHeaders(RING).header(keyOf(request), request.request(), request.id(), plan);
+    return new SessionHeaders(RING)
+        .header(keyOf(request), request.request(), request.id(), plan, OptionalInt.empty());
   }
 
   static Octets hash(SignedRequest request, Plan plan) {

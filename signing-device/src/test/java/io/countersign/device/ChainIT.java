@@ -12,6 +12,7 @@ import io.countersign.protocol.thresholdrsa.Blame;
 import io.countersign.protocol.thresholdrsa.CombineResult;
 import io.countersign.protocol.thresholdrsa.Combiner;
 import io.countersign.protocol.thresholdrsa.Hop;
+import io.countersign.protocol.thresholdrsa.ModularPower;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignedOctets;
 import io.countersign.protocol.thresholdrsa.SignedQuadraticResidues;
@@ -365,7 +366,7 @@ class ChainIT {
   }
 
   private SignedQuadraticResidues group() {
-    return new SignedQuadraticResidues(attempt.record().modulus());
+    return new SignedQuadraticResidues(attempt.record().modulus(), ModularPower.JAVA);
   }
 
   private static Octets flipped(Octets octets) {

@@ -48,6 +48,7 @@ import java.time.Clock;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.LongStream;
 import org.bouncycastle.asn1.ASN1GeneralizedTime;
 import org.bouncycastle.asn1.ASN1Integer;
@@ -96,7 +97,12 @@ class CrlDeviceIT {
     Plan plan = Bench.plan(request, mode, attempt, 1, 2, 3);
     Octets hash =
         new SessionHeaders(ring)
-            .header(ring.key(TestRing.MAIN).orElseThrow(), request.request(), request.id(), plan)
+            .header(
+                ring.key(TestRing.MAIN).orElseThrow(),
+                request.request(),
+                request.id(),
+                plan,
+                OptionalInt.empty())
             .hash()
             .octets();
     return new Prepare(

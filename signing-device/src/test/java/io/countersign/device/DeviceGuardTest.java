@@ -218,7 +218,7 @@ class DeviceGuardTest {
         new GuardSetup(
             Bench.device(1),
             ring,
-            new Heartbeat(policy, Bench.RING.sequence(), SOFTWARE),
+            new Heartbeat(policy, SOFTWARE),
             opener,
             () -> {
               readsBegun.incrementAndGet();
@@ -804,7 +804,8 @@ class DeviceGuardTest {
           new SatelliteAsker(
               Bench.device(1),
               Bench.RING.party(Bench.device(1)).orElseThrow().serial(),
-              Bench.RING.hash());
+              Bench.RING.hash(),
+              satellite -> false);
       asker.add(Bench.RING.party(SATELLITE).orElseThrow(), pair());
       SatellitePolicy policy =
           new SatellitePolicy(

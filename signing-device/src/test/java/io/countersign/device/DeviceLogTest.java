@@ -32,6 +32,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -262,7 +263,8 @@ class DeviceLogTest {
         1,
         Octets.of(new byte[64]),
         0,
-        Bench.NOW);
+        Bench.NOW,
+        Optional.empty());
   }
 
   private static List<LogEntry> notices(int count) {

@@ -23,6 +23,7 @@ import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +43,8 @@ class EventWriterTest {
             1,
             ATTEMPT.vote(1).signature(),
             0,
-            Bench.NOW),
+            Bench.NOW,
+            Optional.empty()),
         new Voted(
             ATTEMPT.request(),
             Bench.approvals(ATTEMPT.request(), 1),
@@ -51,7 +53,8 @@ class EventWriterTest {
             1,
             ATTEMPT.vote(1).signature(),
             3,
-            Bench.NOW),
+            Bench.NOW,
+            Optional.empty()),
         new Released(ID, 7, ATTEMPT.header().hash(), ATTEMPT.votes()),
         new HopStarted(
             ID, 7, ATTEMPT.header().hash(), 3, HopCheck.digest(List.of()), ATTEMPT.votes()),

@@ -28,6 +28,8 @@ import io.countersign.protocol.wire.DeviceProtocol.Plan;
 import io.countersign.protocol.wire.DeviceProtocol.Prepare;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 /** Tests a device's checks when keys are added and deleted. */
@@ -59,11 +61,11 @@ class FurtherKeyCheckTest {
     SignedRequest request = Bench.request("any");
     Prepare prepare =
         Bench.prepare(request, Bench.plan(request, SigningMode.PARALLEL, 1, 1, 2, 4), 1);
-    assertThat(checks(ring, true).check(prepare, Bench.NOW).index()).isEqualTo(1);
+    assertThat(checks(ring, true).check(prepare, Optional.empty(), Bench.NOW).index()).isEqualTo(1);
 
     Bench.TEST_RING.take(ring, RingChange.of(ring).deleteKey(TestRing.MAIN));
 
-    assertThatThrownBy(() -> checks(ring, true).check(prepare, Bench.NOW))
+    assertThatThrownBy(() -> checks(ring, true).check(prepare, Optional.empty(), Bench.NOW))
         .isInstanceOf(RefusalException.class)
         .hasMessageContaining("was deleted");
   }
@@ -82,12 +84,15 @@ class FurtherKeyCheckTest {
     int row = Bench.plan(Bench.request("any"), SigningMode.PARALLEL, 1, 1, 2, 4).row();
     Plan plan = new Plan(1, "parallel", shared.keyId().octets(), 0, row, signers);
     Octets header =
-        new SessionHeaders(ring).header(key, request.request(), request.id(), plan).hash().octets();
+        new SessionHeaders(ring)
+            .header(key, request.request(), request.id(), plan, OptionalInt.empty())
+            .hash()
+            .octets();
     Prepare prepare =
         new Prepare(
             request.id(), request.jws().text(), Octets.of(document), plan, header, List.of());
 
-    assertThatThrownBy(() -> checks(ring, true).check(prepare, Bench.NOW))
+    assertThatThrownBy(() -> checks(ring, true).check(prepare, Optional.empty(), Bench.NOW))
         .isInstanceOf(RefusalException.class)
         .hasMessageStartingWith("request:purpose");
   }
@@ -110,12 +115,20 @@ class FurtherKeyCheckTest {
     HeaderHash header = new HeaderHash(Octets.of(new byte[32]));
     return AttemptLedger.EMPTY.with(
         new DeviceEvent.Voted(
-            request, List.of(), plan, header, 1, Octets.of(new byte[64]), 1, Bench.NOW));
+            request,
+            List.of(),
+            plan,
+            header,
+            1,
+            Octets.of(new byte[64]),
+            1,
+            Bench.NOW,
+            Optional.empty()));
   }
 
   private static long ringRecord(boolean atRest, Prepare prepare) {
     PrepareChecks checks = checks(Bench.RING, atRest);
-    return checks.ringRecord(checks.check(prepare, Bench.NOW), prepare.content());
+    return checks.ringRecord(checks.check(prepare, Optional.empty(), Bench.NOW), prepare.content());
   }
 
   private static Prepare prepareRecord() {

@@ -24,6 +24,7 @@ import io.countersign.protocol.wire.DeviceProtocol.Voted;
 import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.util.Date;
+import java.util.OptionalInt;
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.DERUTCTime;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
@@ -52,7 +53,12 @@ class KeyLimitsDeviceTest {
     Plan plan = Bench.plan(request, SigningMode.PARALLEL, 1, 1, 2, 3);
     Octets hash =
         new SessionHeaders(ring)
-            .header(ring.key(TestRing.MAIN).orElseThrow(), request.request(), request.id(), plan)
+            .header(
+                ring.key(TestRing.MAIN).orElseThrow(),
+                request.request(),
+                request.id(),
+                plan,
+                OptionalInt.empty())
             .hash()
             .octets();
     return new Prepare(

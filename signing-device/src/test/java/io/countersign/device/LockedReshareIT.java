@@ -30,6 +30,7 @@ import io.countersign.protocol.wire.LockState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -157,7 +158,10 @@ class LockedReshareIT {
     Ring.KeySet key = ring.key(SWA).orElseThrow();
     DeviceProtocol.Plan plan =
         Bench.plan(key.sharing(SigningMode.PARALLEL).orElseThrow(), SigningMode.PARALLEL, 1, 1, 2);
-    var hash = new SessionHeaders(ring).header(key, request.request(), request.id(), plan).hash();
+    var hash =
+        new SessionHeaders(ring)
+            .header(key, request.request(), request.id(), plan, OptionalInt.empty())
+            .hash();
     Octets content = Octets.of(record.octets());
     DeviceProtocol reply =
         device.ask(

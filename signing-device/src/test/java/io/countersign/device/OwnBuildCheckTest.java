@@ -16,6 +16,7 @@ import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol.Plan;
 import io.countersign.protocol.wire.DeviceProtocol.Prepare;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -51,6 +52,6 @@ class OwnBuildCheckTest {
     Prepare prepare = Bench.prepare(request, plan, Octets.of(document), List.of());
     PrepareChecks checks =
         new PrepareChecks(ring, Bench.party(1), keyId -> true, DeviceLimits.DEFAULT);
-    return checks.ringRecord(checks.check(prepare, Bench.NOW), prepare.content());
+    return checks.ringRecord(checks.check(prepare, Optional.empty(), Bench.NOW), prepare.content());
   }
 }

@@ -24,6 +24,7 @@ import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol.Plan;
 import io.countersign.protocol.wire.DeviceProtocol.Prepare;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Checks before a vote that a later check would hide, and the cases in which they do not apply. */
@@ -59,11 +60,13 @@ class PrepareChecksTest {
   }
 
   private long sequence(Prepare prepare) {
-    return checks().ringRecord(checks().check(prepare, Bench.NOW), prepare.content());
+    return checks()
+        .ringRecord(checks().check(prepare, Optional.empty(), Bench.NOW), prepare.content());
   }
 
   private void assertStops(String reason, Prepare prepare) {
-    assertThatThrownBy(() -> checks().check(prepare, Bench.NOW)).hasMessageContaining(reason);
+    assertThatThrownBy(() -> checks().check(prepare, Optional.empty(), Bench.NOW))
+        .hasMessageContaining(reason);
   }
 
   @Test

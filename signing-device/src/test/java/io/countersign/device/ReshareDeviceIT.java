@@ -50,6 +50,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
@@ -437,7 +438,10 @@ class ReshareDeviceIT {
     Plan plan = Bench.plan(sharing, SigningMode.PARALLEL, 1, 1, 3);
     Ring.KeySet key = ring.key(MAIN).orElseThrow();
     Octets header =
-        new SessionHeaders(ring).header(key, request.request(), request.id(), plan).hash().octets();
+        new SessionHeaders(ring)
+            .header(key, request.request(), request.id(), plan, OptionalInt.empty())
+            .hash()
+            .octets();
     return new DeviceProtocol.Prepare(
         request.id(),
         request.jws().text(),

@@ -46,7 +46,7 @@ class RestoredDeviceTest {
           }
         };
     new PrepareChecks(ring, Bench.party(1), restored, DeviceLimits.DEFAULT)
-        .check(prepare, Bench.NOW);
+        .check(prepare, Optional.empty(), Bench.NOW);
   }
 
   private void sign(UnaryOperator<Custody> change) {

@@ -24,6 +24,7 @@ import io.countersign.protocol.wire.DeviceProtocol.Voted;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 /** A vote to unwrap releases no signature, and a vote to sign releases no decryption. */
@@ -80,7 +81,12 @@ class UnwrapCheckTest {
     Plan plan = Bench.plan(key.shared(), SigningMode.PARALLEL, 1, 1, 2, 4);
     Octets header =
         new SessionHeaders(ring)
-            .header(ring.key(name).orElseThrow(), request.request(), request.id(), plan)
+            .header(
+                ring.key(name).orElseThrow(),
+                request.request(),
+                request.id(),
+                plan,
+                OptionalInt.empty())
             .hash()
             .octets();
     device.ask(

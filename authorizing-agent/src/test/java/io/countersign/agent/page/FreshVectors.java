@@ -101,14 +101,15 @@ final class FreshVectors {
     RingRecord wanted =
         successor.addedTo(made, old, MACHINES, made.identity(REQUESTER)).record(Instant.now());
     for (int left = 1; left > 0; ) {
-      RecordDraft part = RecordDraft.of(old, wanted, 2, 8000);
+      RecordDraft part = RecordDraft.of(old, new Configuration(wanted, old.policy()), 2, 8000);
       texts.add(new TestResharing(made).take(old, part.unsigned()));
       left = part.remaining();
     }
     histories.put("an unfinished change", List.copyOf(texts.subList(0, 3)));
     histories.put("a record left out", List.of(texts.get(0), texts.get(2)));
     RingRecord later = RingChange.of(old).revoke(VISITOR).record(Instant.now());
-    Jws.Unsigned next = RecordDraft.of(old, later, 2, 8000).unsigned();
+    Jws.Unsigned next =
+        RecordDraft.of(old, new Configuration(later, old.policy()), 2, 8000).unsigned();
     FirstSignature admin =
         new FirstSignature(successor.dealing(), Engines.best(), new SecureRandom());
     byte[] signature = admin.sign(RS256, next.octets()).octets().toByteArray();

@@ -31,18 +31,6 @@ public record HttpSetup(
     Limits limits,
     RecordTaker.Keeper records,
     boolean tokens) {
-  /** Creates a setup that accepts no access tokens. */
-  public HttpSetup(
-      String coordinator,
-      Ring ring,
-      String host,
-      int port,
-      Supplier<SSLEngine> tls,
-      Clock clock,
-      Limits limits,
-      RecordTaker.Keeper records) {
-    this(coordinator, ring, host, port, tls, clock, limits, records, false);
-  }
 
   /**
    * Size, time and concurrency limits of the API.

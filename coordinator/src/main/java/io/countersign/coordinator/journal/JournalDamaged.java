@@ -7,9 +7,6 @@ package io.countersign.coordinator.journal;
 public final class JournalDamaged extends JournalException {
   private static final long serialVersionUID = 1L;
 
-  private final String file;
-  private final long offset;
-
   JournalDamaged(String file, long offset, String reason) {
     this(
         file,
@@ -21,17 +18,5 @@ public final class JournalDamaged extends JournalException {
 
   JournalDamaged(String file, long offset, String reason, String advice) {
     super("journal damaged: " + file + " at byte " + offset + ": " + reason + ". " + advice, null);
-    this.file = file;
-    this.offset = offset;
-  }
-
-  /** The damaged file. */
-  public String file() {
-    return file;
-  }
-
-  /** Returns the byte offset of the first bad frame. */
-  public long offset() {
-    return offset;
   }
 }

@@ -105,7 +105,7 @@ class JournalRecoveryIT {
     assertThatExceptionOfType(JournalDamaged.class)
         .isThrownBy(this::open)
         .withMessageContaining("checksum is wrong")
-        .satisfies(e -> assertThat(e.offset()).isPositive());
+        .withMessageMatching("(?s).* at byte [1-9]\\d*: .*");
   }
 
   @Test

@@ -81,6 +81,8 @@ import io.countersign.protocol.evidence.internal.delegation.Revocation;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.MandateEnd;
+import io.countersign.protocol.internal.inventory.CertificateQuery;
+import io.countersign.protocol.internal.inventory.CertificateType;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.licence.Bundle;
 import io.countersign.protocol.internal.licence.Licence;
@@ -698,7 +700,11 @@ class Release020SamplesIT {
 
     assertThat(database.chain(ca).orElseThrow().certificates())
         .containsExactly(samples.der("root.pem"));
-    assertThat(database.certificates(ca, "", 10).certificates())
+    assertThat(
+            database
+                .inventory()
+                .search(ca, CertificateQuery.all(CertificateType.X509), "", 10)
+                .certificates())
         .map(issued -> issued.entry().der())
         .containsExactlyInAnyOrder(
             samples.der("root.pem"), samples.der("www.pem"), samples.der("old.pem"));
@@ -737,7 +743,7 @@ class Release020SamplesIT {
   void theServiceUnsealsWithTheSharesAndOpensAllItsOutputs() throws IOException {
     Path own = samples.node("service/service");
     Services.Domain domain = ring.services().domainOf("service").orElseThrow();
-    Policy policy = PolicyReader.read(own.resolve("policy.conf"));
+    Policy policy = PolicyReader.parse(PolicyReader.text(own.resolve("policy.conf")));
     try (Storage storage = Storage.files(own.resolve("store"));
         KeyShare amber = share(shares("amber"), "amber", "unwrap-main");
         KeyShare basalt = share(shares("basalt"), "basalt", "unwrap-main");

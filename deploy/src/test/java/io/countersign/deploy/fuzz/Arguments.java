@@ -71,7 +71,12 @@ final class Arguments {
       parts.put(bound.label(), value(bound::parse, bound::text, bound.text(9)));
     }
     parts.put(
-        "serial", value(Serials::parse, serial -> serial.toString(16), "serial=0A1B", "01:02:03"));
+        "serial",
+        value(
+            text -> Serials.typed(text).value(),
+            serial -> serial.toString(16),
+            "serial=0A1B",
+            "01:02:03"));
     parts.put(
         "version",
         Part.text(

@@ -37,7 +37,7 @@ final class Dissents implements Entry {
     String dissent = Scene.unsigned("RS256", Dissent.TYPE, serial, octets);
     String call = Scene.unsigned("RS256", AgentCall.TYPE, serial, octets);
     return reads(() -> SignedDissent.verified(dissent, Scene.REQUEST, Scene.RING, Scene.NOW))
-        | reads(() -> AgentCall.verified(call, Scene.RING, Scene.NOW));
+        | reads(() -> AgentCall.authentic(call, Scene.RING));
   }
 
   private static boolean reads(Runnable read) {

@@ -37,7 +37,8 @@ final class Satellites implements Entry {
   }
 
   private static SatelliteAsker asker() {
-    SatelliteAsker asker = new SatelliteAsker(DEVICE.name(), DEVICE.serial(), Scene.RING.hash());
+    SatelliteAsker asker =
+        new SatelliteAsker(DEVICE.name(), DEVICE.serial(), Scene.RING.hash(), satellite -> false);
     asker.add(SATELLITE, DerivedKey.of(new byte[32]));
     return asker;
   }

@@ -11,6 +11,7 @@ import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Grants;
 import io.countersign.coordinator.http.internal.Reply;
+import io.countersign.coordinator.internal.history.ChangeTitles;
 import io.countersign.coordinator.internal.history.RequestHistory;
 import io.countersign.coordinator.journal.SyncedJournal;
 import io.countersign.deploy.client.ApiClient;
@@ -91,7 +92,10 @@ class DeviceLogsOverApiIT {
       RequestHistory.get(system)
           .follow(
               new RequestHistory.Sources(
-                  folder.resolve("journal"), SyncedJournal.get(system).file().source(), false));
+                  folder.resolve("journal"),
+                  SyncedJournal.get(system).file().source(),
+                  false,
+                  ChangeTitles.NONE));
       String grant = signUnderGrant(ring);
       Ring now = ring.made.ring();
       Ring.Next next = now.next(new TestPeople(ring.made).upgrade(now.snapshot()));

@@ -101,7 +101,10 @@ class LargeListIT {
     assertThat(Files.size(folder.resolve("list.pending/batch-1"))).isLessThan(12_000_000);
     assertThat(sign(files).release()).isEqualTo(first.release());
     assertThat(
-            new ListVerification(files, TrustAnchor.of(ring.made.pin()), new Demands(List.of()))
+            new ListVerification(
+                    files,
+                    TrustAnchor.of(ring.made.pin()),
+                    new Demands(List.of(), /* allowSigningInput= */ false))
                 .run(new KnownOpenPgpKeys(folder))
                 .failure())
         .isEmpty();

@@ -154,7 +154,9 @@ class ListSigningIT {
 
   private ListVerification.Result verify(ListedFiles files, String... demands) throws IOException {
     return new ListVerification(
-            files, TrustAnchor.of(ring.made.pin()), new Demands(List.of(demands)))
+            files,
+            TrustAnchor.of(ring.made.pin()),
+            new Demands(List.of(demands), /* allowSigningInput= */ false))
         .run(new KnownOpenPgpKeys(folder.resolve("home")));
   }
 

@@ -209,7 +209,10 @@ final class RingOfActors {
       ActorRef<CoordinatorCommand> started = child.spawn(Coordinator.create(setup), "coordinator");
       child.watch(started);
       self.tell(new Serves(life, started));
-      return Coordinator.mailbox(started);
+      return Behaviors.receiveMessage(envelope -> {
+        started.tell(new CoordinatorCommand.FromNetwork(envelope));
+        return Behaviors.same();
+      });
     });
   }
 

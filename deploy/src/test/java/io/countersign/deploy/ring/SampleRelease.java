@@ -280,7 +280,9 @@ final class SampleRelease {
 
   ListVerification.Result verify(String list, String... demands) throws IOException {
     return new ListVerification(
-            files(list), TrustAnchor.of(ring.made.pin()), new Demands(List.of(demands)))
+            files(list),
+            TrustAnchor.of(ring.made.pin()),
+            new Demands(List.of(demands), /* allowSigningInput= */ false))
         .run(new KnownOpenPgpKeys(folder));
   }
 

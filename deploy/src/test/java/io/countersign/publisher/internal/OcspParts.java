@@ -9,6 +9,8 @@ import java.math.BigInteger;
 import java.net.InetAddress;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.ocsp.CertificateID;
@@ -30,7 +32,12 @@ public final class OcspParts {
         new PreparedResponses(ScratchFile.folder("ocsp"), InstantSource.system());
     WebRoute.Call call =
         new WebRoute.Call(
-            "", InetAddress.getLoopbackAddress(), name -> Optional.empty(), () -> new byte[0]);
+            "",
+            InetAddress.getLoopbackAddress(),
+            name -> Optional.empty(),
+            () -> new byte[0],
+            Map.of(),
+            List.of());
     return Part.of(
             Form.OCTETS,
             input ->

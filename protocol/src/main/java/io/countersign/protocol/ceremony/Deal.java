@@ -5,7 +5,6 @@ import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.PublicRecordEntry;
-import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Enc;
@@ -14,7 +13,6 @@ import io.countersign.protocol.thresholdrsa.FrostContribution;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.math.BigInteger;
-import java.security.interfaces.RSAPublicKey;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -204,11 +202,6 @@ public final class Deal {
   public PublicRecord swa() {
     // PlanCheck allows the admin key only one mode, so it has one family.
     return records(RingRecord.SWA).values().iterator().next();
-  }
-
-  /** Returns the admin key, which must be an RSA key. */
-  public RSAPublicKey swaKey() {
-    return RecordKeys.rsa(swa().modulus(), BigInteger.valueOf(swa().publicExponent()));
   }
 
   /**

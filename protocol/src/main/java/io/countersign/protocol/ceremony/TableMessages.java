@@ -10,17 +10,6 @@ import java.util.Optional;
 public final class TableMessages {
   private TableMessages() {}
 
-  /**
-   * Returns the table's message for one of its stages.
-   *
-   * @param administrator the temporary administrator's key
-   * @throws CeremonyException if a party broke the protocol: {@code ceremony:software}, {@code
-   *     ceremony:key}, {@code ceremony:partial}
-   */
-  public static CeremonyMessage next(Board board, Stage stage, IdentitySigner administrator) {
-    return next(board, stage, administrator, Optional.empty());
-  }
-
   /** Returns true if the table's message for a stage needs the administrator's card. */
   public static boolean needsCard(Plan plan, Stage stage) {
     return (stage.kind() == Kind.OPENED || stage.kind() == Kind.ROSTER)
@@ -28,9 +17,12 @@ public final class TableMessages {
   }
 
   /**
-   * Like {@link #next(Board, Stage, IdentitySigner)}, for any plan.
+   * Returns the table's message for one of its stages.
    *
+   * @param administrator the temporary administrator's key
    * @param card signs with RS256; required if {@link #needsCard}
+   * @throws CeremonyException if a party broke the protocol: {@code ceremony:software}, {@code
+   *     ceremony:key}, {@code ceremony:partial}
    */
   public static CeremonyMessage next(
       Board board, Stage stage, IdentitySigner administrator, Optional<Jws.Signer> card) {

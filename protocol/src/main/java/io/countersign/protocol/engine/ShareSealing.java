@@ -89,14 +89,6 @@ public final class ShareSealing {
         : HeapVaultKey.open(header, passphrase, engine);
   }
 
-  /** Seals one share in a vault of its own; see {@link VaultKey#seal}. */
-  public static byte[] seal(
-      byte[] share, ShareLabel label, Passphrase passphrase, SecretArithmetic engine) {
-    try (VaultKey vault = newVault(passphrase, ScryptCost.DEFAULT, engine)) {
-      return vault.seal(label, share);
-    }
-  }
-
   /** Opens one share; see {@link #vaultOf} and {@link VaultKey#open}. */
   public static SecretInteger open(byte[] file, Passphrase passphrase, SecretArithmetic engine) {
     try (VaultKey vault = vaultOf(file, passphrase, engine)) {

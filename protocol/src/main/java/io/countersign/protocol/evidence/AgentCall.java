@@ -1,7 +1,5 @@
 package io.countersign.protocol.evidence;
 
-import java.time.Instant;
-
 /**
  * An approver's API call, signed with their card. It names the coordinator, the HTTP request and
  * the coordinator's challenge, so it cannot be replayed or used for anything else.
@@ -57,22 +55,11 @@ public record AgentCall(
   }
 
   /**
-   * Parses a call and verifies that a registered agent signed it with a currently valid card. The
-   * receiver must still check the addressee and freshness.
+   * Parses a call and verifies that a registered agent signed it. The receiver must still check the
+   * addressee and freshness, and limit an expired card to seeing and deciding a renewal.
    *
    * @throws EvidenceException {@code jws} or {@code call} if it is malformed; {@code call:agent} if
-   *     the ring has no such agent; {@code call:signature}, {@code call:revoked}, {@code
-   *     call:expired}
-   */
-  public static AgentCall verified(String text, Ring ring, Instant now) {
-    AgentCall call = authentic(text, ring);
-    requireUnexpired(ring.agent(call.agent()).orElseThrow(), now);
-    return call;
-  }
-
-  /**
-   * Like {@link #verified}, but the card may have expired: such a card may still see and decide a
-   * renewal, and the caller must limit it to that.
+   *     the ring has no such agent; {@code call:signature}, {@code call:revoked}
    */
   public static AgentCall authentic(String text, Ring ring) {
     Jws jws = Jws.parse(text, TYPE, MAX_CHARS);
@@ -86,18 +73,6 @@ public record AgentCall(
       throw new EvidenceException("call:revoked", agent.name() + " is revoked");
     }
     return call;
-  }
-
-  private static void requireUnexpired(Ring.Agent agent, Instant now) {
-    if (now.getEpochSecond() > agent.notAfter()) {
-      throw new EvidenceException(
-          "call:expired",
-          "the card of "
-              + agent.name()
-              + " expired at "
-              + Instant.ofEpochSecond(agent.notAfter())
-              + " and counts only for a renewal: ask for one with 'countersign ring renew --all'");
-    }
   }
 
   private static void check(boolean holds, String detail) {

@@ -21,21 +21,12 @@ public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
   /**
    * Drafts the next record.
    *
-   * @param wanted the target configuration, from {@link RingChange#record}; its sequence number and
-   *     previous hash are taken from {@code ring}
+   * @param content from {@link RingChange#configuration}; its sequence number and previous hash are
+   *     taken from {@code ring}
    * @param earliest the earliest version to use; 1 unless the change needs rules of a later one
    * @param maxBytes the maximum size of a document that can be signed
    * @throws EvidenceException {@code ring-record} if the changes are too long for any number of
    *     records
-   */
-  public static RecordDraft of(Ring ring, RingRecord wanted, int earliest, int maxBytes) {
-    return of(ring, new Configuration(wanted, ring.policy()), earliest, maxBytes);
-  }
-
-  /**
-   * Like {@link #of(Ring, RingRecord, int, int)}, for a change that may include members and policy.
-   *
-   * @param content from {@link RingChange#configuration}
    */
   public static RecordDraft of(Ring ring, Configuration content, int earliest, int maxBytes) {
     return of(ring, content, Map.of(), earliest, maxBytes);

@@ -50,11 +50,6 @@ public record Beat(
     public int code() {
       return code;
     }
-
-    /** Returns the name used in node.conf: {@code signed} or {@code sequence}. */
-    public String label() {
-      return this == SIGNED ? "signed" : "sequence";
-    }
   }
 
   /**

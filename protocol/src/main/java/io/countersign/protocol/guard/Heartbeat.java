@@ -98,15 +98,6 @@ public final class Heartbeat {
     this.software = software;
   }
 
-  /**
-   * The same as {@link #Heartbeat(HeartbeatPolicy, Octets)}.
-   *
-   * @param epoch ignored: heartbeats do not depend on the epoch of any key
-   */
-  public Heartbeat(HeartbeatPolicy policy, long epoch, Octets software) {
-    this(policy, software);
-  }
-
   public HeartbeatPolicy policy() {
     return policy;
   }

@@ -31,15 +31,6 @@ public final class SatelliteAsker implements AutoCloseable {
    * @param device name of this device
    * @param serial of its identity key, 32 hex digits
    * @param record hash of the ring's configuration record 0
-   */
-  public SatelliteAsker(String device, String serial, Octets record) {
-    this(device, serial, record, satellite -> false);
-  }
-
-  /**
-   * @param device name of this device
-   * @param serial of its identity key, 32 hex digits
-   * @param record hash of the ring's configuration record 0
    * @param revoked tests whether a satellite is revoked; called for each answer
    */
   public SatelliteAsker(String device, String serial, Octets record, Predicate<String> revoked) {

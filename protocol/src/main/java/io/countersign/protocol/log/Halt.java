@@ -41,11 +41,6 @@ public record Halt(String reason, Instant since) {
     return cause == null ? "cause unknown" : Causes.of(cause);
   }
 
-  /** Returns this halt with the later halt's reason and the original start time. */
-  public Halt now(Halt later) {
-    return new Halt(later.reason, since);
-  }
-
   /** Returns the log entry for this halt. */
   public LogEntry entry() {
     return LogEntry.of(KIND, Map.of("reason", reason, "since", since.toString()));

@@ -32,21 +32,6 @@ public record EvidenceReport(
     refusals = refusals.map(List::copyOf);
   }
 
-  /** Creates a report that says nothing about refusals. */
-  public EvidenceReport(
-      Findings findings,
-      Map<String, List<Approver>> approvers,
-      Optional<Cover> cover,
-      Map<String, String> job) {
-    this(findings, approvers, cover, job, Optional.empty());
-  }
-
-  /** Creates a report without a CI job. */
-  public EvidenceReport(
-      Findings findings, Map<String, List<Approver>> approvers, Optional<Cover> cover) {
-    this(findings, approvers, cover, Map.of());
-  }
-
   /**
    * The signer of one approval.
    *
@@ -66,26 +51,6 @@ public record EvidenceReport(
       Optional<Seen> seen) {
     public Approver {
       comments = Collections.unmodifiableMap(new TreeMap<>(comments));
-    }
-
-    /** Creates an approver who did not state what they saw. */
-    public Approver(
-        String name,
-        AgentKind kind,
-        String device,
-        Optional<OnBehalf> via,
-        Map<String, String> comments) {
-      this(name, kind, device, via, comments, Optional.empty());
-    }
-
-    /** Creates an approver without a comment. */
-    public Approver(String name, AgentKind kind, String device, Optional<OnBehalf> via) {
-      this(name, kind, device, via, Map.of());
-    }
-
-    /** Creates an approver who approved in person. */
-    public Approver(String name, AgentKind kind, String device) {
-      this(name, kind, device, Optional.empty());
     }
   }
 
@@ -122,13 +87,7 @@ public record EvidenceReport(
       int count,
       long notBefore,
       long notAfter,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) String note) {
-    /** Creates a batch or grant without a note. */
-    public Cover(
-        String kind, String request, int number, int count, long notBefore, long notAfter) {
-      this(kind, request, number, count, notBefore, notAfter, "");
-    }
-  }
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) String note) {}
 
   /** Returns the approvers behind one of the signing devices. */
   public List<Approver> approversOf(Findings.Device device) {

@@ -89,11 +89,6 @@ public final class KeyShare implements AutoCloseable {
     return family;
   }
 
-  /** Identifies the sharing that this share belongs to. */
-  public KeyId keyId() {
-    return keyId;
-  }
-
   /** Returns the number of rows. */
   public int size() {
     return rows.size();

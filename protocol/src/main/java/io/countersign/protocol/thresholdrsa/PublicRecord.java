@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The public data of one sharing of one key: modulus, threshold, rows and verification values. The
- * constructor checks only sizes; {@link #check()} verifies that the numbers are consistent. Neither
+ * constructor checks only sizes; {@link #check} verifies that the numbers are consistent. Neither
  * shows that the data is authentic, which depends on where it came from.
  */
 public final class PublicRecord {
@@ -261,11 +261,6 @@ public final class PublicRecord {
    *
    * @throws CheckFailed {@code record} or {@code deal:chain}
    */
-  public void check() {
-    check(ModularPower.JAVA);
-  }
-
-  /** As {@link #check()}, with a faster exponentiation. */
   public void check(ModularPower power) {
     if (family == Family.FROST) {
       FrostRecords.check(this);
@@ -275,8 +270,8 @@ public final class PublicRecord {
   }
 
   /**
-   * Requires N of exactly 2048, 3072 or 4096 bits and e = 65537. It is separate from {@link
-   * #check()} so that tests can use tiny keys.
+   * Requires N of exactly 2048, 3072 or 4096 bits and e = 65537. It is separate from {@link #check}
+   * so that tests can use tiny keys.
    *
    * @throws CheckFailed {@code record}
    */

@@ -49,28 +49,6 @@ public record SessionHeader(
             .sha256());
   }
 
-  /**
-   * Compares the session id with the one that the caller derived.
-   *
-   * @throws CheckFailed {@code header:session} if they differ
-   */
-  public void checkSessionId(SessionId derived) {
-    if (!sessionId.equals(derived)) {
-      throw new CheckFailed("header:session", "got " + sessionId + ", derived " + derived);
-    }
-  }
-
-  /**
-   * Compares the salt with the one that the caller derived.
-   *
-   * @throws CheckFailed {@code salt:derived} if they differ
-   */
-  public void checkSalt(Octets derived) {
-    if (!salt.equals(derived)) {
-      throw new CheckFailed("salt:derived", "got " + salt + ", derived " + derived);
-    }
-  }
-
   static Enc signersEncoding(List<Integer> signers) {
     Enc enc = new Enc();
     signers.forEach(enc::number);

@@ -39,11 +39,6 @@ public final class Signature {
         .map(valid -> new Signature(SignatureAlgorithm.ED25519, Octets.of(valid)));
   }
 
-  /** Returns the signature algorithm. */
-  public SignatureAlgorithm algorithm() {
-    return algorithm;
-  }
-
   /** Returns the signature, as long as the modulus (RFC 8017) or of 64 bytes. */
   public Octets octets() {
     return octets;

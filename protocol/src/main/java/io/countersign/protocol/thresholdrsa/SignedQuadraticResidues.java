@@ -13,15 +13,6 @@ public final class SignedQuadraticResidues extends ValueGroup {
   private final BigInteger half;
 
   /**
-   * The group of a modulus, with plain Java exponentiation.
-   *
-   * @param modulus odd and at least 3
-   */
-  public SignedQuadraticResidues(BigInteger modulus) {
-    this(modulus, ModularPower.JAVA);
-  }
-
-  /**
    * Creates the group of a modulus.
    *
    * @param modulus odd and at least 3

@@ -51,14 +51,8 @@ public final class Coalescer {
     this.clock = clock;
   }
 
-  /** Returns the entry to log, or empty if the rate limit is reached. */
-  public Optional<LogEntry> note(
-      String kind, String check, @Nullable Octets request, String detail) {
-    return note(kind, Map.of(CHECK, check), request, detail);
-  }
-
   /**
-   * Like {@link #note(String, String, Octets, String)}, grouping by more fields than the check.
+   * Returns the entry to log, or empty if the rate limit is reached.
    *
    * @param alike entry fields, including {@code check}; entries with equal values share one limit
    */

@@ -63,31 +63,6 @@ public final class OwnHead {
   }
 
   /**
-   * Checks only the last seal, and logs nothing. Nodes use {@link #require(String, List,
-   * Ring.Party, NodeLog)}, which also detects a fork that has grown past the lost head.
-   *
-   * @param received relayed heads of all nodes; only the first of this node is checked, so at most
-   *     one signature is verified
-   * @param own the log's head, read after {@code told} was received
-   * @throws RolledBack if this node signed a later head, or a different one with the same number
-   */
-  public static void require(List<HeadStatement> received, Ring.Party self, LogHead own) {
-    Optional<HeadStatement> mine =
-        received.stream().filter(head -> head.node().equals(self.name())).findFirst();
-    if (mine.filter(HeadStatement::formed).isPresent()) {
-      HeadStatement statement = mine.get();
-      boolean other =
-          statement.n() > own.n()
-              || statement.n() == own.n() && !statement.hash().hex().equals(own.hash());
-      if (other && statement.saidBy(self)) {
-        throw new RolledBack(
-            "the log of %s stands at record %d, and %s signed that it stood at %d: its folder was rolled back, or a copy of it runs elsewhere"
-                .formatted(self.name(), own.n(), self.name(), statement.n()));
-      }
-    }
-  }
-
-  /**
    * Thrown if the node's log has lost entries. The node must not act, and a restart does not help.
    */
   public static final class RolledBack extends RuntimeException {

@@ -37,7 +37,7 @@ class RecordDraftTest {
   void aRecordThatFitsIsWrittenInVersion1ByteForByte() {
     RingRecord wanted = revocation();
 
-    RecordDraft draft = RecordDraft.of(ring, wanted, 1, ROOMY);
+    RecordDraft draft = RecordDraft.of(ring, new Configuration(wanted, ring.policy()), 1, ROOMY);
 
     assertThat(draft).isEqualTo(new RecordDraft(RingChange.unsigned(ring, wanted), 1, 0));
     take(draft);
@@ -49,7 +49,7 @@ class RecordDraftTest {
     RingRecord wanted = revocation();
     assertThat(RingChange.unsigned(ring, wanted).octets().length).isGreaterThan(TIGHT);
 
-    RecordDraft draft = RecordDraft.of(ring, wanted, 1, TIGHT);
+    RecordDraft draft = RecordDraft.of(ring, new Configuration(wanted, ring.policy()), 1, TIGHT);
     take(draft);
 
     assertThat(draft.version()).isEqualTo(2);
@@ -61,10 +61,10 @@ class RecordDraftTest {
 
   @Test
   void aRingThatHasWrittenVersion2KeepsItAndNeverRepeatsAKeysData() {
-    take(RecordDraft.of(ring, revocation(), 2, ROOMY));
+    take(RecordDraft.of(ring, new Configuration(revocation(), ring.policy()), 2, ROOMY));
     RingRecord wanted = RingChange.of(ring).deleteKey("main").record(now);
 
-    RecordDraft draft = RecordDraft.of(ring, wanted, 1, ROOMY);
+    RecordDraft draft = RecordDraft.of(ring, new Configuration(wanted, ring.policy()), 1, ROOMY);
     take(draft);
 
     assertThat(draft.version()).isEqualTo(2);
@@ -76,12 +76,13 @@ class RecordDraftTest {
   @Test
   void aKeyThatDoesNotFitArrivesInPartsAndCountsOnlyWithTheLast() {
     RingRecord wanted = newKey();
-    int records = RecordDraft.of(ring, wanted, 1, TIGHT).remaining() + 1;
+    int records =
+        RecordDraft.of(ring, new Configuration(wanted, ring.policy()), 1, TIGHT).remaining() + 1;
     assertThat(records).isGreaterThan(1);
 
     for (int left = records - 1; left >= 0; left--) {
       assertThat(ring.key("release")).isEmpty();
-      RecordDraft draft = RecordDraft.of(ring, wanted, 1, TIGHT);
+      RecordDraft draft = RecordDraft.of(ring, new Configuration(wanted, ring.policy()), 1, TIGHT);
       assertThat(draft.remaining()).isEqualTo(left);
       assertThat(draft.unsigned().octets().length).isLessThanOrEqualTo(TIGHT);
       assertThat(asked(draft.unsigned().octets()).further()).hasSize(left == 0 ? 1 : 0);
@@ -98,14 +99,18 @@ class RecordDraftTest {
 
   @Test
   void anotherChangeNeedNotWaitForUnfinishedParts() {
-    take(RecordDraft.of(ring, newKey(), 1, TIGHT));
-    ChangeRecord second = payload(RecordDraft.of(ring, newKey(), 1, TIGHT));
+    take(RecordDraft.of(ring, new Configuration(newKey(), ring.policy()), 1, TIGHT));
+    ChangeRecord second =
+        payload(RecordDraft.of(ring, new Configuration(newKey(), ring.policy()), 1, TIGHT));
     assertThat(second.offset()).isPositive();
 
-    take(RecordDraft.of(ring, revocation(), 1, TIGHT));
+    take(RecordDraft.of(ring, new Configuration(revocation(), ring.policy()), 1, TIGHT));
 
     assertThat(ring.revokes(TestRing.VISITOR)).isTrue();
-    assertThat(payload(RecordDraft.of(ring, newKey(), 1, TIGHT)).offset()).isZero();
+    assertThat(
+            payload(RecordDraft.of(ring, new Configuration(newKey(), ring.policy()), 1, TIGHT))
+                .offset())
+        .isZero();
     refused(
         "it continues changes at byte",
         part(second.issued(), second.length(), second.offset(), second.changes()));
@@ -113,7 +118,8 @@ class RecordDraftTest {
 
   @Test
   void aRecordIsCheckedOnceButItsSignatureEveryTime() {
-    Jws.Unsigned unsigned = RecordDraft.of(ring, newKey(), 2, ROOMY).unsigned();
+    Jws.Unsigned unsigned =
+        RecordDraft.of(ring, new Configuration(newKey(), ring.policy()), 2, ROOMY).unsigned();
 
     assertThat(asked(unsigned.octets()).further().get(0))
         .isSameAs(asked(unsigned.octets()).further().get(0));

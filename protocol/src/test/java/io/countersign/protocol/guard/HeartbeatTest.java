@@ -406,7 +406,6 @@ class HeartbeatTest {
         new Heartbeat(
             new HeartbeatPolicy(
                 2, List.of("one", "two", "three"), Duration.ofSeconds(15), Duration.ofHours(24)),
-            0,
             SOFTWARE);
     Random random = new Random(20261121);
     Map<Heartbeat.Change, Integer> seen = new HashMap<>();

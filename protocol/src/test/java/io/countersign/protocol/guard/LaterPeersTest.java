@@ -61,7 +61,11 @@ class LaterPeersTest {
   @Test
   void aDeviceAsksAnAddedSatelliteUnderItsLatestKey() throws Exception {
     try (SatelliteAsker asker =
-        new SatelliteAsker(DEVICE, ring.party(DEVICE).orElseThrow().serial(), ring.genesis())) {
+        new SatelliteAsker(
+            DEVICE,
+            ring.party(DEVICE).orElseThrow().serial(),
+            ring.genesis(),
+            satellite -> false)) {
       asker.follow(ring, MADE.agreement(DEVICE));
       byte[] former =
           answer(asker, TestParty.put(MADE, ring, "sat", Role.SATELLITE, "127.0.0.1:1"));

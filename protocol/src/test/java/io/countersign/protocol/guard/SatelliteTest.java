@@ -53,7 +53,8 @@ class SatelliteTest {
   }
 
   private static SatelliteAsker asker(Ring.Party device, Octets record) {
-    SatelliteAsker made = new SatelliteAsker(device.name(), device.serial(), record);
+    SatelliteAsker made =
+        new SatelliteAsker(device.name(), device.serial(), record, satellite -> false);
     made.add(SAT, pair(1));
     made.add(OTHER, pair(2));
     return made;

@@ -165,7 +165,7 @@ class MandateTest {
     assertThat(report.cover())
         .contains(
             new EvidenceReport.Cover(
-                "grant", GRANT.parent().id().hex(), 3, 5, GRANT.notBefore(), GRANT.notAfter()));
+                "grant", GRANT.parent().id().hex(), 3, 5, GRANT.notBefore(), GRANT.notAfter(), ""));
     assertThat(report.findings().devices().get(0).approved()).contains("agent-1-1", "agent-1-2");
   }
 

@@ -116,7 +116,8 @@ class PeopleEvidenceIT {
   }
 
   private static Approver person(String name, String device) {
-    return new Approver(name, AgentKind.PERSON, device);
+    return new Approver(
+        name, AgentKind.PERSON, device, Optional.empty(), Map.of(), Optional.empty());
   }
 
   @Test

@@ -24,7 +24,8 @@ class CombinerTest {
   private final PublicRecord record = vectors.record();
   private final SessionHeader header = vectors.header(vectors.sessions().get(0));
   private final EncodedMessage em = record.encode(header);
-  private final SignedQuadraticResidues group = new SignedQuadraticResidues(record.modulus());
+  private final SignedQuadraticResidues group =
+      new SignedQuadraticResidues(record.modulus(), ModularPower.JAVA);
   private final Combiner combiner = new Combiner(record);
   private final List<PartialSignature> partials =
       ParallelVectorsTest.partials(vectors.sessions().get(0));

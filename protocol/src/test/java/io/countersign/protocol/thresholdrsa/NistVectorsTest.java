@@ -77,7 +77,7 @@ class NistVectorsTest {
   @ValueSource(strings = {PKCS1, PSS})
   void releasesExactlyTheValidSignatures(String file) throws IOException {
     for (Case c : cases(file)) {
-      ValueGroup group = new SignedQuadraticResidues(c.number("n"));
+      ValueGroup group = new SignedQuadraticResidues(c.number("n"), ModularPower.JAVA);
       assertThat(
               Signature.ifVerifies(c.encoded(), c.number("e"), c.number("S"), group)
                   .map(Signature::octets)

@@ -53,7 +53,8 @@ class ParallelVectorsTest {
     assertThat(header.hash().octets())
         .isEqualTo(TestVectors.octets(session.get("header"), "header_hash"));
     assertThat(em.x()).isEqualTo(TestVectors.number(session.get("EM")));
-    SignedQuadraticResidues group = new SignedQuadraticResidues(vectors.record().modulus());
+    SignedQuadraticResidues group =
+        new SignedQuadraticResidues(vectors.record().modulus(), ModularPower.JAVA);
     assertThat(group.square(em.x())).isEqualTo(TestVectors.number(session.get("u")));
     for (JsonNode partial : session.get("partials")) {
       assertThat(vectors.record().base(em)).isEqualTo(TestVectors.number(partial.get("base")));
@@ -94,7 +95,7 @@ class ParallelVectorsTest {
       TestVectors vectors, SessionHeader header, JsonNode expected) {
     CorrectnessStatement statement =
         CorrectnessStatement.ofSession(
-            new SignedQuadraticResidues(vectors.record().modulus()),
+            new SignedQuadraticResidues(vectors.record().modulus(), ModularPower.JAVA),
             vectors.record(),
             header,
             expected.get("device").asInt(),
@@ -122,7 +123,8 @@ class ParallelVectorsTest {
 
     Interpolation weights = Interpolation.of(vectors.record(), header.signers());
     BigInteger common = weights.common();
-    SignedQuadraticResidues group = new SignedQuadraticResidues(vectors.record().modulus());
+    SignedQuadraticResidues group =
+        new SignedQuadraticResidues(vectors.record().modulus(), ModularPower.JAVA);
     BigInteger w = combiner.withRemainder(combiner.product(partials, weights), header, em, weights);
     assertThat(group.pow(w, common)).isEqualTo(TestVectors.number(session.get("W")));
     assertThat(weights.epsilon().multiply(common))

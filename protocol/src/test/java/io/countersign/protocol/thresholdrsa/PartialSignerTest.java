@@ -52,7 +52,13 @@ class PartialSignerTest {
     BigInteger y = signer.partial(header, em).y();
 
     CorrectnessStatement.ofSession(
-            new SignedQuadraticResidues(record.modulus()), record, header, 1, 0, record.base(em), y)
+            new SignedQuadraticResidues(record.modulus(), ModularPower.JAVA),
+            record,
+            header,
+            1,
+            0,
+            record.base(em),
+            y)
         .verify(signer.prove(header, em));
   }
 

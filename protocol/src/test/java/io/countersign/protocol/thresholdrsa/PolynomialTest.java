@@ -73,11 +73,13 @@ class PolynomialTest {
 
   @Test
   void refusesAShareThatIsNotOnThePolynomial() {
-    SignedQuadraticResidues group = new SignedQuadraticResidues(RECORD.modulus());
+    SignedQuadraticResidues group =
+        new SignedQuadraticResidues(RECORD.modulus(), ModularPower.JAVA);
     for (int device = 1; device <= 5; device++) {
       List<BigInteger> values = values();
       values.set(device - 1, group.multiply(values.get(device - 1), RECORD.v()));
-      CheckFailed failed = Checks.assertFails("record", () -> with(values).check());
+      CheckFailed failed =
+          Checks.assertFails("record", () -> with(values).check(ModularPower.JAVA));
       assertThat(failed.detail()).contains("not on one polynomial of degree 2");
     }
   }
@@ -85,35 +87,39 @@ class PolynomialTest {
   /** Changing the constant term shifts all shares equally, so they stay on a polynomial. */
   @Test
   void refusesAPolynomialThatIsNotTheExponentAtZero() {
-    SignedQuadraticResidues group = new SignedQuadraticResidues(RECORD.modulus());
+    SignedQuadraticResidues group =
+        new SignedQuadraticResidues(RECORD.modulus(), ModularPower.JAVA);
     List<BigInteger> values = values();
     values.replaceAll(value -> group.multiply(value, RECORD.v()));
 
-    CheckFailed failed = Checks.assertFails("record", () -> with(values).check());
+    CheckFailed failed = Checks.assertFails("record", () -> with(values).check(ModularPower.JAVA));
     assertThat(failed.detail()).contains("not d at 0");
   }
 
   /** With a constant polynomial every device would hold d, yet the value at 0 would be correct. */
   @Test
   void refusesAPolynomialThatFewerDevicesWouldBeEnoughFor() {
-    SignedQuadraticResidues group = new SignedQuadraticResidues(RECORD.modulus());
+    SignedQuadraticResidues group =
+        new SignedQuadraticResidues(RECORD.modulus(), ModularPower.JAVA);
     BigInteger three = BigInteger.valueOf(3);
     BigInteger end =
         group.product(values().subList(0, 3), List.of(three, three.negate(), BigInteger.ONE));
 
     List<BigInteger> values = new ArrayList<>(Collections.nCopies(5, end));
-    CheckFailed failed = Checks.assertFails("record", () -> with(values).check());
+    CheckFailed failed = Checks.assertFails("record", () -> with(values).check(ModularPower.JAVA));
     assertThat(failed.detail()).contains("fewer than 3 shares");
   }
 
   @Test
   void refusesAnotherDeltaAndMoreOrFewerValues() {
     Checks.assertFails(
-        "record", () -> with(values(), BigInteger.ONE, RECORD.publicExponent()).check());
+        "record",
+        () -> with(values(), BigInteger.ONE, RECORD.publicExponent()).check(ModularPower.JAVA));
     Checks.assertFails("record", () -> with(values().subList(0, 4)));
     // With e = 3 and five devices there is no way back from W to a signature.
     CheckFailed failed =
-        Checks.assertFails("record", () -> with(values(), RECORD.delta(), 3).check());
+        Checks.assertFails(
+            "record", () -> with(values(), RECORD.delta(), 3).check(ModularPower.JAVA));
     assertThat(failed.detail()).contains("e has a factor up to n");
   }
 

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 class ProofOfCorrectnessTest {
   private final PlainArithmetic engine = PlainArithmetic.constant();
   private final PublicRecord record = TestVectors.ADD_2_3.record();
-  private final SignedQuadraticResidues group = new SignedQuadraticResidues(record.modulus());
+  private final SignedQuadraticResidues group =
+      new SignedQuadraticResidues(record.modulus(), ModularPower.JAVA);
   private final KeyShare share = TestVectors.ADD_2_3.share(1, engine);
   private final SessionHeader header =
       TestVectors.ADD_2_3.header(TestVectors.ADD_2_3.sessions().get(0));

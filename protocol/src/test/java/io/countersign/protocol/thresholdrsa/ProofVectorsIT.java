@@ -22,7 +22,7 @@ class ProofVectorsIT {
     PublicRecord record = vectors.record();
     CorrectnessStatement statement =
         new CorrectnessStatement(
-            new SignedQuadraticResidues(record.modulus()),
+            new SignedQuadraticResidues(record.modulus(), ModularPower.JAVA),
             record.keyId(),
             TestVectors.octets(node, "header_hash"),
             List.of(

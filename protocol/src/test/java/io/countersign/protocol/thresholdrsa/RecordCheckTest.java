@@ -70,7 +70,7 @@ class RecordCheckTest {
   void refusesABaseThatSomeoneChose() {
     // Every number is consistent with the other base; only its derivation tells.
     BigInteger three = BigInteger.valueOf(3);
-    SignedQuadraticResidues group = new SignedQuadraticResidues(ADD.modulus());
+    SignedQuadraticResidues group = new SignedQuadraticResidues(ADD.modulus(), ModularPower.JAVA);
     assertRecord(
         "v is not the value derived",
         ADD,
@@ -93,7 +93,7 @@ class RecordCheckTest {
 
   @Test
   void refusesSharesThatDoNotAddUp() {
-    SignedQuadraticResidues group = new SignedQuadraticResidues(ADD.modulus());
+    SignedQuadraticResidues group = new SignedQuadraticResidues(ADD.modulus(), ModularPower.JAVA);
     for (int row = 0; row < 2; row++) {
       int changed = row;
       assertRecord(
@@ -121,12 +121,13 @@ class RecordCheckTest {
 
   @Test
   void refusesRecordsOfFamilyMultWithoutAChain() {
-    Checks.assertFails("deal:chain", () -> edited(MULT, f -> f.chain = Optional.empty()).check());
+    Checks.assertFails(
+        "deal:chain", () -> edited(MULT, f -> f.chain = Optional.empty()).check(ModularPower.JAVA));
   }
 
   @Test
   void refusesAChainWithAWrongStepProofOrEnd() {
-    SignedQuadraticResidues group = new SignedQuadraticResidues(MULT.modulus());
+    SignedQuadraticResidues group = new SignedQuadraticResidues(MULT.modulus(), ModularPower.JAVA);
     for (int row = 0; row < 2; row++) {
       for (int colour = 0; colour < 2; colour++) {
         DealChain.Step step = MULT.dealChain().orElseThrow().rows().get(row).get(colour);
@@ -218,7 +219,8 @@ class RecordCheckTest {
   }
 
   private static void assertRecord(String detail, PublicRecord record, Consumer<Fields> edit) {
-    CheckFailed failed = Checks.assertFails("record", () -> edited(record, edit).check());
+    CheckFailed failed =
+        Checks.assertFails("record", () -> edited(record, edit).check(ModularPower.JAVA));
     assertThat(failed.detail()).contains(detail);
   }
 
@@ -228,7 +230,9 @@ class RecordCheckTest {
     rows.get(row).set(colour, step);
     Checks.assertFails(
         "deal:chain",
-        () -> edited(MULT, fields -> fields.chain = Optional.of(new DealChain(rows))).check());
+        () ->
+            edited(MULT, fields -> fields.chain = Optional.of(new DealChain(rows)))
+                .check(ModularPower.JAVA));
   }
 
   private static PublicRecord edited(PublicRecord record, Consumer<Fields> edit) {

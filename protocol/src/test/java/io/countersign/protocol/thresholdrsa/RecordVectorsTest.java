@@ -29,7 +29,7 @@ class RecordVectorsTest {
   @ParameterizedTest
   @MethodSource("files")
   void theRecordPassesAllItsChecks(TestVectors vectors) {
-    vectors.record().check();
+    vectors.record().check(ModularPower.JAVA);
     vectors.record().checkSizes();
   }
 

@@ -187,9 +187,10 @@ class ResharingIT {
     assertFails("reshare:plan", () -> successor.accept(with(next, sigma.shiftLeft(1), bits, pub)));
     assertFails("reshare:plan", () -> successor.accept(with(next, sigma, bits + 1, pub)));
     assertFails("record", () -> successor.accept(with(next, sigma, bits, pub.shiftLeft(200))));
-    assertFails("record", () -> with(next, sigma, bits, pub.add(BigInteger.ONE)).check());
-    assertFails("record", () -> with(next, sigma, bits + 100, pub).check());
-    assertFails("record", () -> with(next, sigma.shiftLeft(1), bits, pub).check());
+    assertFails(
+        "record", () -> with(next, sigma, bits, pub.add(BigInteger.ONE)).check(ModularPower.JAVA));
+    assertFails("record", () -> with(next, sigma, bits + 100, pub).check(ModularPower.JAVA));
+    assertFails("record", () -> with(next, sigma.shiftLeft(1), bits, pub).check(ModularPower.JAVA));
   }
 
   private static PublicRecord with(PublicRecord of, BigInteger sigma, int bits, BigInteger pub) {

@@ -18,7 +18,8 @@ class SerialSignerTest {
   private final JsonNode session = vectors.sessions().get(0);
   private final SessionHeader header = vectors.header(session);
   private final EncodedMessage em = record.encode(header);
-  private final SignedQuadraticResidues group = new SignedQuadraticResidues(record.modulus());
+  private final SignedQuadraticResidues group =
+      new SignedQuadraticResidues(record.modulus(), ModularPower.JAVA);
   private final PlainArithmetic engine = PlainArithmetic.constant();
 
   /** Devices 3, 1, 2 in this order, as in the vectors. */

@@ -81,7 +81,7 @@ class SerialVectorsIT {
     assertThat(hop.y()).isEqualTo(TestVectors.number(expected.get("y")));
     CorrectnessStatement statement =
         CorrectnessStatement.ofSession(
-            new SignedQuadraticResidues(vectors.record().modulus()),
+            new SignedQuadraticResidues(vectors.record().modulus(), ModularPower.JAVA),
             vectors.record(),
             header,
             hop.device(),

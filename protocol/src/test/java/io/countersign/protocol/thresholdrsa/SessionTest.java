@@ -55,15 +55,6 @@ class SessionTest {
   }
 
   @Test
-  void refusesASessionIdThatTheDeviceDidNotDerive() {
-    SessionHeader header = Toy.header(Toy.add(), 0, 1, 2);
-
-    header.checkSessionId(header.sessionId());
-    Checks.assertFails(
-        "header:session", () -> header.checkSessionId(sessionId(1, List.of(1, 3), KEYS, 1)));
-  }
-
-  @Test
   void theSaltIsDerivedFromTheRequest() {
     assertThat(salt(SignatureAlgorithm.RSASSA_PSS_SHA256, DOCHASH))
         .hasToString("8d89c8f84fca0f3f7f0b7e7a6c7e882dd61ffb60377ab6595edffc18dfc784ab");
@@ -73,14 +64,6 @@ class SessionTest {
             "5c36fce81075fa695a17d1aa1fc3200d471b33adfff9273720a1925ad559ad6e"
                 + "34d68612884163ac2936dade39572a83eecfc20de23ffa4071e03e2cd2715e5c");
     assertThat(salt(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, DOCHASH)).isEqualTo(Octets.EMPTY);
-  }
-
-  @Test
-  void refusesASaltThatTheDeviceDidNotDerive() {
-    SessionHeader header = Toy.header(Toy.add(), 0, 1, 2);
-
-    header.checkSalt(Octets.EMPTY);
-    Checks.assertFails("salt:derived", () -> header.checkSalt(Octets.of(new byte[32])));
   }
 
   @Test

@@ -11,7 +11,7 @@ class SignatureTest {
   private static final PublicRecord RECORD = TestVectors.ADD_2_3.record();
   private static final BigInteger N = RECORD.modulus();
   private static final BigInteger E = BigInteger.valueOf(RECORD.publicExponent());
-  private final SignedQuadraticResidues group = new SignedQuadraticResidues(N);
+  private final SignedQuadraticResidues group = new SignedQuadraticResidues(N, ModularPower.JAVA);
   private final SessionHeader header =
       TestVectors.ADD_2_3.header(TestVectors.ADD_2_3.sessions().get(0));
   private final EncodedMessage em = RECORD.encode(header);

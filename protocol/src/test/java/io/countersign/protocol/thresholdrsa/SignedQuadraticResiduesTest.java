@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 
 class SignedQuadraticResiduesTest {
   private static final int N = 1081;
-  private final SignedQuadraticResidues group = new SignedQuadraticResidues(Toy.N);
+  private final SignedQuadraticResidues group =
+      new SignedQuadraticResidues(Toy.N, ModularPower.JAVA);
 
   @Test
   void membersAreExactlyTheAbsoluteValuesOfSquares() {

@@ -73,7 +73,7 @@ final class Toy {
   }
 
   private static PublicRecord record(Family family, int[][] parts) {
-    SignedQuadraticResidues group = new SignedQuadraticResidues(N);
+    SignedQuadraticResidues group = new SignedQuadraticResidues(N, ModularPower.JAVA);
     BigInteger v = VerificationBase.derive(group, E);
     List<List<BigInteger>> values =
         Arrays.stream(parts)

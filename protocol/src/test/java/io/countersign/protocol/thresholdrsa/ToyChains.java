@@ -11,7 +11,8 @@ final class ToyChains {
 
   /** Deals all rows with these parts, proves the chain and verifies it. */
   static void verify(PublicRecord record, PlainArithmetic engine, int[] parts) {
-    SignedQuadraticResidues group = new SignedQuadraticResidues(record.modulus());
+    SignedQuadraticResidues group =
+        new SignedQuadraticResidues(record.modulus(), ModularPower.JAVA);
     List<BigInteger> values = new ArrayList<>();
     for (int part : parts) {
       values.add(group.pow(record.v(), BigInteger.valueOf(part)));

@@ -47,7 +47,7 @@ class ValueGroupTest {
   }
 
   private static void assertOutOfRange(int y, String side) {
-    ValueGroup group = new SignedQuadraticResidues(Toy.N);
+    ValueGroup group = new SignedQuadraticResidues(Toy.N, ModularPower.JAVA);
     CheckFailed failed =
         Checks.assertFails("partial:range", () -> group.check("partial", BigInteger.valueOf(y)));
     assertThat(failed.detail()).isEqualTo("the value is outside 1 to (N-1)/2: " + side);

@@ -25,7 +25,9 @@ class CoalescerTest {
   void aFloodIsSummedUpOnceAMinute() {
     List<LogEntry> written = new ArrayList<>();
     for (int i = 0; i < 1000; i++) {
-      coalescer.note("refused", "request:key", REQUEST, "no such key").ifPresent(written::add);
+      coalescer
+          .note("refused", Map.of("check", "request:key"), REQUEST, "no such key")
+          .ifPresent(written::add);
     }
     assertThat(written).hasSize(Coalescer.BURST).allMatch(e -> e.request().isPresent());
     assertThat(coalescer.flush()).isEmpty();
@@ -37,7 +39,7 @@ class CoalescerTest {
         .satisfies(entry ->
             assertThat(entry.body())
                 .isEqualTo(Map.of("check", "request:key", "notRecorded", 1000L - Coalescer.BURST)));
-    assertThat(coalescer.note("refused", "request:key", null, "")).isPresent();
+    assertThat(coalescer.note("refused", Map.of("check", "request:key"), null, "")).isPresent();
   }
 
   @Test
@@ -55,7 +57,8 @@ class CoalescerTest {
   void senderWhoInventsChecksIsCountedAllTheSame() {
     int written = 0;
     for (int i = 0; i < 100_000; i++) {
-      written += coalescer.note("refused", "check-" + i, null, "").isPresent() ? 1 : 0;
+      written +=
+          coalescer.note("refused", Map.of("check", "check-" + i), null, "").isPresent() ? 1 : 0;
     }
     assertThat(written).isEqualTo(Coalescer.WINDOWS_MAX + Coalescer.BURST);
 

@@ -111,6 +111,9 @@ class RollbackTest {
       show(log, new HeadStatement(SELF.name(), 99, real.hash(), real.signature()));
       show(log, new HeadStatement(SELF.name(), real.n(), lost.get(0).hash(), real.signature()));
       show(log, HeadStatement.NONE);
+      // Only the first head of this node is verified, however many a message has.
+      HeadStatement forged = new HeadStatement(SELF.name(), 99, real.hash(), real.signature());
+      OwnHead.require("coordinator", List.of(forged, head(999)), SELF, log);
     }
 
     assertThat(Rollback.pending(FileLogStore.open(newest), OWNER, CLOCK)).isEmpty();

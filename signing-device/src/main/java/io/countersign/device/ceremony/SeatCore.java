@@ -38,10 +38,6 @@ public final class SeatCore {
   private final SeatSetup setup;
   private final Board empty;
 
-  public SeatCore(SeatSetup setup) {
-    this(setup, Board.of(setup.plan()));
-  }
-
   /**
    * @param empty an empty board of the same plan, shared with other participants in this process
    */

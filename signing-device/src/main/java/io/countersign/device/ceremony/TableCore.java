@@ -30,21 +30,9 @@ public final class TableCore {
   private final Optional<Jws.Signer> card;
 
   /**
+   * @param empty an empty board, shared with the participants in this process
    * @param administrator the temporary administrator's P-256 key, generated for this ceremony and
    *     destroyed after it; the caller keeps ownership
-   */
-  public TableCore(Plan plan, IdentitySigner administrator) {
-    this(Board.of(plan), administrator);
-  }
-
-  /**
-   * @param empty an empty board, shared with the participants in this process
-   */
-  public TableCore(Board empty, IdentitySigner administrator) {
-    this(empty, administrator, Optional.empty());
-  }
-
-  /**
    * @param card the administrator's card, if the plan names one. Without it the relay waits where
    *     the card must sign, and can only abort
    */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.device.ShareVault;
+import io.countersign.protocol.ceremony.Board;
 import io.countersign.protocol.ceremony.CeremonyMessage;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -110,7 +112,7 @@ class FurtherKeysIT {
             said.roster(),
             said.record(),
             List.of(Octets.of(device.sign(new byte[1])).hex()));
-    TableCore table = new TableCore(run.plan, run.administrator);
+    TableCore table = new TableCore(Board.of(run.plan), run.administrator, Optional.empty());
     TableState waiting = table.begin(run.lines.subList(0, last)).state();
 
     TableStep refused = table.step(waiting, new TableInput.Heard(Said.say(wrong, device).text()));

@@ -2,6 +2,7 @@ package io.countersign.device.ceremony;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.protocol.ceremony.Board;
 import io.countersign.protocol.ceremony.CeremonyMessage.Hello;
 import io.countersign.protocol.ceremony.CeremonyMessage.Holds;
 import io.countersign.protocol.ceremony.CeremonyMessage.Roster;
@@ -140,8 +141,10 @@ class HostileTableIT {
   @Test
   void cannotGiveASeatToSomebodyWhoWasQuicker() {
     SeatSetup setup = Fixture.setup(run.plan, "hub", Optional.empty());
-    SeatCore hub = new SeatCore(setup);
-    TableStep opened = new TableCore(run.plan, Fixture.keys("table").identity()).begin(List.of());
+    SeatCore hub = new SeatCore(setup, Board.of(setup.plan()));
+    TableStep opened =
+        new TableCore(Board.of(run.plan), Fixture.keys("table").identity(), Optional.empty())
+            .begin(List.of());
     String stranger = stranger(Said.say(setup.hello(), setup.identity()).text());
 
     SeatState before =

@@ -61,7 +61,7 @@ final class SimulatedSeat {
             Optional.empty(),
             Optional.of(home.resolve("earlier")).filter(Files::exists));
     this.worker = newWorker();
-    this.core = new SeatCore(setup());
+    this.core = new SeatCore(setup(), Board.of(setup().plan()));
     this.state = core.begin(List.of()).state();
   }
 
@@ -101,7 +101,7 @@ final class SimulatedSeat {
     life++;
     worker.eraseNonces();
     worker = newWorker();
-    core = new SeatCore(setup());
+    core = new SeatCore(setup(), Board.of(setup().plan()));
     carryOut(core.begin(said));
   }
 

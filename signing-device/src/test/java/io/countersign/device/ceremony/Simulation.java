@@ -1,5 +1,6 @@
 package io.countersign.device.ceremony;
 
+import io.countersign.protocol.ceremony.Board;
 import io.countersign.protocol.ceremony.CeremonyMessage;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Kind;
@@ -65,7 +66,7 @@ final class Simulation {
     try (P256KeyPair pair = P256Keys.generate()) {
       this.administrator = IdentitySigner.fromPem(pair.pkcs8Pem());
     }
-    this.table = new TableCore(plan, administrator);
+    this.table = new TableCore(Board.of(plan), administrator, Optional.empty());
     this.state = table.begin(List.of()).state();
     plan.seats().forEach(s -> seats.put(s.name(), new SimulatedSeat(this, s.name())));
   }
@@ -134,7 +135,7 @@ final class Simulation {
   }
 
   private void startTable() {
-    table = new TableCore(plan, administrator);
+    table = new TableCore(Board.of(plan), administrator, Optional.empty());
     carryOut(table.begin(lines));
   }
 

@@ -5,7 +5,6 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.chain.ChainTrust;
 import io.countersign.protocol.internal.chain.KeyChain;
-import io.countersign.protocol.internal.inventory.CertificateQuery;
 import io.countersign.protocol.internal.inventory.CertificateType;
 import io.countersign.protocol.internal.inventory.X509Facts;
 import io.countersign.protocol.internal.ssh.SshCertificate;
@@ -396,11 +395,6 @@ public final class CaDatabase {
     return inventory
         .read(Inventory.folderOf(key, CertificateType.SSH), Inventory.nameOf(serial))
         .map(entry -> new Issued(serial, entry));
-  }
-
-  /** Returns a page of all X.509 certificates, as {@link Inventory#search} does. */
-  public Page certificates(Ring.KeySet key, String after, int limit) throws IOException {
-    return inventory.search(key, CertificateQuery.all(CertificateType.X509), after, limit);
   }
 
   private Optional<CaEntry> read(String folder, String name) throws IOException {

@@ -64,9 +64,6 @@ public final class RequestHistory implements Extension {
    *     archive
    */
   public record Sources(Path folder, EventSource journal, boolean shared, ChangeTitles titles) {
-    public Sources(Path folder, EventSource journal, boolean shared) {
-      this(folder, journal, shared, ChangeTitles.NONE);
-    }
 
     boolean isArchive(String name) {
       return ArchiveBatch.isArchive(name) || (shared && name.equals(FileJournalStore.NAME));

@@ -54,38 +54,6 @@ record Candidate(
     away = List.copyOf(away);
   }
 
-  /** Creates a candidate without the names of those who approved. */
-  Candidate(
-      int index,
-      String name,
-      boolean up,
-      boolean late,
-      boolean resting,
-      boolean excluded,
-      int load,
-      int strikes,
-      int have,
-      int need,
-      List<String> open,
-      List<String> away) {
-    this(
-        index,
-        name,
-        up,
-        late,
-        resting,
-        excluded,
-        load,
-        strikes,
-        have,
-        need,
-        open,
-        away,
-        Set.of(),
-        false,
-        Overlap.NONE);
-  }
-
   boolean quorate() {
     return have >= need;
   }

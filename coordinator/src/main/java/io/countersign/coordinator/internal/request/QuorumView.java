@@ -378,14 +378,10 @@ public final class QuorumView {
         .toList();
   }
 
-  /** Returns the compact JWS of the approvals that count at each of {@link #devicesOf}. */
-  public Map<String, List<String>> chainsOf(String agent) {
-    return chainsOf(agent, false);
-  }
-
   /**
-   * Like {@link #chainsOf(String)}; in person, without approvals that are {@link #isReplaceable}.
-   * Another device is included if an approval there has a comment.
+   * Returns the compact JWS of the approvals that count at each of {@link #devicesOf}; in person,
+   * without approvals that are {@link #isReplaceable}. Another device is included if an approval
+   * there has a comment.
    */
   public Map<String, List<String>> chainsOf(String agent, boolean inPerson) {
     Map<String, List<String>> chains = new TreeMap<>();

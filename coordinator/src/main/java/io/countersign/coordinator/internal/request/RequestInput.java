@@ -27,10 +27,6 @@ public sealed interface RequestInput {
         SignedRequest request, Optional<Octets> content, List<SignedApproval> approvals) {
       this(request, content, approvals, Optional.empty());
     }
-
-    public Submitted(SignedRequest request, Optional<Octets> content) {
-      this(request, content, List.of());
-    }
   }
 
   /** The batch or grant that admitted a request, and the slot that it gave. */

@@ -11,6 +11,8 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.chain.KeyChain;
+import io.countersign.protocol.internal.inventory.CertificateQuery;
+import io.countersign.protocol.internal.inventory.CertificateType;
 import io.countersign.protocol.internal.x509.Certificates;
 import io.countersign.protocol.internal.x509.SignedDer;
 import io.countersign.protocol.testing.TestCrls;
@@ -172,7 +174,12 @@ class CaDatabaseIT {
     sign(leaf(10, VALID));
 
     assertRefused(leaf(10, "2041-01-01T00:00:00Z"), "ca:serial", "serial a");
-    assertThat(database.certificates(KEY, "", 10).certificates()).hasSize(2);
+    assertThat(
+            database
+                .inventory()
+                .search(KEY, CertificateQuery.all(CertificateType.X509), "", 10)
+                .certificates())
+        .hasSize(2);
   }
 
   /** Each attempt of an Ed25519 key gives another signature, and the requester gets the last. */
@@ -193,7 +200,12 @@ class CaDatabaseIT {
                 database.crl(KEY).orElseThrow().entry()))
         .extracting(entry -> SignedDer.of(entry.der()).signature())
         .containsExactly(later, later);
-    assertThat(database.certificates(KEY, "", 10).certificates()).hasSize(1);
+    assertThat(
+            database
+                .inventory()
+                .search(KEY, CertificateQuery.all(CertificateType.X509), "", 10)
+                .certificates())
+        .hasSize(1);
   }
 
   @Test
@@ -205,8 +217,12 @@ class CaDatabaseIT {
     sign(crl(1));
     open();
 
-    CaDatabase.Page first = database.certificates(KEY, "", 2);
-    CaDatabase.Page last = database.certificates(KEY, first.next().orElseThrow(), 2);
+    CaDatabase.Page first =
+        database.inventory().search(KEY, CertificateQuery.all(CertificateType.X509), "", 2);
+    CaDatabase.Page last =
+        database
+            .inventory()
+            .search(KEY, CertificateQuery.all(CertificateType.X509), first.next().orElseThrow(), 2);
     assertThat(first.certificates()).extracting(c -> c.serial().intValue()).containsExactly(10, 10);
     assertThat(last.certificates()).extracting(c -> c.serial().intValue()).containsExactly(-3);
     assertThat(last.next()).isEmpty();
@@ -224,7 +240,12 @@ class CaDatabaseIT {
             .toByteArray());
 
     assertThat(database.crl(KEY)).isEmpty();
-    assertThat(database.certificates(KEY, "", 1).certificates()).isEmpty();
+    assertThat(
+            database
+                .inventory()
+                .search(KEY, CertificateQuery.all(CertificateType.X509), "", 1)
+                .certificates())
+        .isEmpty();
   }
 
   @Test
@@ -264,12 +285,22 @@ class CaDatabaseIT {
     sign(crl(1, 10));
     FileCaStorage target = new FileCaStorage(other);
     database = new CaDatabase(target, folder, InstantSource.fixed(NOW));
-    assertThat(database.certificates(KEY, "", 9).certificates()).isEmpty();
+    assertThat(
+            database
+                .inventory()
+                .search(KEY, CertificateQuery.all(CertificateType.X509), "", 9)
+                .certificates())
+        .isEmpty();
 
     assertThat(new FileCaStorage(folder).moveTo(target)).isEqualTo(4);
     assertThat(new FileCaStorage(folder).moveTo(target)).isZero();
     database.inventory().imported();
-    assertThat(database.certificates(KEY, "", 9).certificates()).hasSize(1);
+    assertThat(
+            database
+                .inventory()
+                .search(KEY, CertificateQuery.all(CertificateType.X509), "", 9)
+                .certificates())
+        .hasSize(1);
     assertRefused(crl(2), "ca:crl-order", "serial a");
     assertThat(database.certificate(KEY, BigInteger.ONE)).isPresent();
   }

@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.chain.KeyChain;
+import io.countersign.protocol.internal.inventory.CertificateQuery;
 import io.countersign.protocol.internal.inventory.CertificateType;
 import io.countersign.protocol.internal.inventory.CopyStanding;
 import io.countersign.protocol.internal.x509.CopyMessage;
@@ -125,7 +126,11 @@ class CopyExchangeTest implements CopyParties {
   }
 
   private List<Octets> listed() throws IOException {
-    return database.certificates(KEY, "", 100).certificates().stream()
+    return database
+        .inventory()
+        .search(KEY, CertificateQuery.all(CertificateType.X509), "", 100)
+        .certificates()
+        .stream()
         .map(one -> one.entry().der())
         .toList();
   }

@@ -114,7 +114,7 @@ class ConsentGateTest {
 
   private RequestBench submitted(SignedRequest request, byte[] document) {
     RequestBench bench = new RequestBench(made);
-    bench.feed(new RequestInput.Submitted(request, Optional.of(Octets.of(document))));
+    bench.feed(new RequestInput.Submitted(request, Optional.of(Octets.of(document)), List.of()));
     return bench;
   }
 

@@ -35,7 +35,8 @@ class MandatesTest {
   private final Mandate grant = samples.grant(2);
 
   private void submit(Mandate mandate) {
-    parent.feed(new RequestInput.Submitted(mandate.parent(), Optional.of(mandate.content())));
+    parent.feed(
+        new RequestInput.Submitted(mandate.parent(), Optional.of(mandate.content()), List.of()));
   }
 
   private void approve(Mandate mandate) {

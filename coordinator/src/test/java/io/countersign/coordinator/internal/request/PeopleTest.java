@@ -92,7 +92,9 @@ class PeopleTest {
     assertThat(wanted()).isEmpty();
 
     dissent("ada", Dissent.WITHDRAW);
-    assertThat(bench.last.quorumView().chainsOf("bo").values()).hasSize(3).allMatch(List::isEmpty);
+    assertThat(bench.last.quorumView().chainsOf("bo", false).values())
+        .hasSize(3)
+        .allMatch(List::isEmpty);
 
     bench.now = bench.now.plusSeconds(1);
     bench.slot = true;
@@ -238,8 +240,9 @@ class PeopleTest {
     bench.feed(
         new RequestInput.Submitted(
             SignedRequest.sign(local, signer.publicKey().serial(), signer::sign),
-            Optional.empty()));
-    assertThat(bench.last.quorumView().chainsOf("ada")).containsOnlyKeys("device-3");
+            Optional.empty(),
+            List.of()));
+    assertThat(bench.last.quorumView().chainsOf("ada", false)).containsOnlyKeys("device-3");
     bench.down("device-3");
 
     approve("ada");
@@ -468,7 +471,8 @@ class PeopleTest {
         new RequestInput.Submitted(
             TestPurposes.request(
                 made, key, UnlockDocument.PURPOSE, name, content.toByteArray(), bench.now),
-            Optional.of(content)));
+            Optional.of(content),
+            List.of()));
     approveAndAnswer("ada");
     approveAndAnswer("bo");
     return people.signed(record);
@@ -524,7 +528,8 @@ class PeopleTest {
                 "unlock",
                 content.toByteArray(),
                 bench.now),
-            Optional.of(content)));
+            Optional.of(content),
+            List.of()));
     approveAndAnswer("ada");
     approveAndAnswer("bo");
   }

@@ -77,7 +77,10 @@ class PlannerTest {
             0,
             1,
             List.of(c.name() + "-1"),
-            List.of()));
+            List.of(),
+            Set.of(),
+            false,
+            Candidate.Overlap.NONE));
   }
 
   @Test
@@ -165,15 +168,31 @@ class PlannerTest {
                   1,
                   1,
                   List.of(),
-                  List.of())));
+                  List.of(),
+                  Set.of(),
+                  false,
+                  Candidate.Overlap.NONE)));
     }
     return new Planner(all, 3);
   }
 
   private static Candidate changed(Candidate c, boolean up, boolean late, int strikes, int load) {
     return new Candidate(
-        c.index(), c.name(), up, late, false, false, load, strikes, c.have(), c.need(), c.open(),
-        c.away());
+        c.index(),
+        c.name(),
+        up,
+        late,
+        false,
+        false,
+        load,
+        strikes,
+        c.have(),
+        c.need(),
+        c.open(),
+        c.away(),
+        Set.of(),
+        false,
+        Candidate.Overlap.NONE);
   }
 
   private static Candidate loaded(Candidate c, int load) {
@@ -183,6 +202,20 @@ class PlannerTest {
   private static Candidate people(
       Candidate c, int have, int need, List<String> open, List<String> away) {
     return new Candidate(
-        c.index(), c.name(), c.up(), false, false, false, 0, 0, have, need, open, away);
+        c.index(),
+        c.name(),
+        c.up(),
+        false,
+        false,
+        false,
+        0,
+        0,
+        have,
+        need,
+        open,
+        away,
+        Set.of(),
+        false,
+        Candidate.Overlap.NONE);
   }
 }

@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.testing.TestRing;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -109,7 +110,9 @@ class RecordOrderTest {
 
   private RequestBench submit(Asked asked, String... approvers) {
     RequestBench bench = new RequestBench(made);
-    feed(bench, new RequestInput.Submitted(asked.signed(), Optional.of(asked.document())));
+    feed(
+        bench,
+        new RequestInput.Submitted(asked.signed(), Optional.of(asked.document()), List.of()));
     for (String name : approvers) {
       Decisions.Outcome outcome =
           new Decisions(ring, bench.stored, bench.last.quorumView(), now)

@@ -167,7 +167,7 @@ public final class RequestBench {
     do {
       request = ring.request(DOCUMENT, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, mode, now);
     } while (Math.floorMod(request.id().hashCode(), n) != n - 1);
-    return feed(new RequestInput.Submitted(request, Optional.of(Octets.of(DOCUMENT))));
+    return feed(new RequestInput.Submitted(request, Optional.of(Octets.of(DOCUMENT)), List.of()));
   }
 
   /** Submits the digest of a document that is too long to enclose. */
@@ -175,7 +175,8 @@ public final class RequestBench {
     SignatureAlgorithm algorithm = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
     SignedRequest whole = ring.request(DOCUMENT, algorithm, "parallel", now);
     return feed(
-        new RequestInput.Submitted(ring.byDigest(whole, Wire.MAX_CONTENT + 1L), Optional.empty()));
+        new RequestInput.Submitted(
+            ring.byDigest(whole, Wire.MAX_CONTENT + 1L), Optional.empty(), List.of()));
   }
 
   /** Submits the next configuration record for signing with the admin key. */
@@ -186,7 +187,7 @@ public final class RequestBench {
     do {
       request = ring.adminRequest(document, now);
     } while (Math.floorMod(request.id().hashCode(), n) != n - 1);
-    return feed(new RequestInput.Submitted(request, Optional.of(Octets.of(document))));
+    return feed(new RequestInput.Submitted(request, Optional.of(Octets.of(document)), List.of()));
   }
 
   /** Delivers an agent's approval. */

@@ -129,7 +129,9 @@ class RequestCoreTest {
 
       bench.feed(
           new RequestInput.Submitted(
-              bench.stored.resolved().signed(), Optional.of(Octets.of(RequestBench.DOCUMENT))));
+              bench.stored.resolved().signed(),
+              Optional.of(Octets.of(RequestBench.DOCUMENT)),
+              List.of()));
 
       assertThat(bench.last.events()).isEmpty();
       assertThat(bench.asked()).isEmpty();
@@ -1307,7 +1309,9 @@ class RequestCoreTest {
       second.down("device-1");
       second.feed(
           new RequestInput.Submitted(
-              first.stored.resolved().signed(), Optional.of(Octets.of(RequestBench.DOCUMENT))));
+              first.stored.resolved().signed(),
+              Optional.of(Octets.of(RequestBench.DOCUMENT)),
+              List.of()));
       second.agree(2);
       second.agree(3);
       second.answerAll();

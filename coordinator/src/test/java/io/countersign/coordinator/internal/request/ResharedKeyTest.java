@@ -92,7 +92,9 @@ class ResharedKeyTest {
     byte[] document = resharing.draft(ring, List.of(commit), List.of(), bench.now).octets();
     bench.feed(
         new RequestInput.Submitted(
-            resharing.request(ring, document, bench.now), Optional.of(Octets.of(document))));
+            resharing.request(ring, document, bench.now),
+            Optional.of(Octets.of(document)),
+            List.of()));
 
     for (int i = 0; i < 2; i++) {
       bench.refuse(bench.view().signers().get(0), Refusal.of(Refusal.Code.NOT_READY, check, "no"));

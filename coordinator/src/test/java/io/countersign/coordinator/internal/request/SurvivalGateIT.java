@@ -389,7 +389,8 @@ class SurvivalGateIT {
         bench.locks = bench.locks.with(device, new DeviceProtocol.Locks(List.of(lock)), ring);
       }
     }
-    bench.feed(new RequestInput.Submitted(asked.signed(), Optional.of(asked.document())));
+    bench.feed(
+        new RequestInput.Submitted(asked.signed(), Optional.of(asked.document()), List.of()));
     suffer(bench, mishap);
     for (String name : approvers) {
       if (!name.equals(mishap.party())) {

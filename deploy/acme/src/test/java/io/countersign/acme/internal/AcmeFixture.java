@@ -183,7 +183,9 @@ final class AcmeFixture implements Issuing, AutoCloseable {
             path.substring(1),
             InetAddress.getLoopbackAddress(),
             name -> Optional.of("application/jose+json"),
-            () -> body);
+            () -> body,
+            Map.of(),
+            List.of());
     Reply reply =
         body != null
             ? routes.post(call)

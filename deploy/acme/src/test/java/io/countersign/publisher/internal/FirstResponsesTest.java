@@ -164,7 +164,9 @@ class FirstResponsesTest implements FirstResponses.Authority {
             "",
             InetAddress.getLoopbackAddress(),
             name -> Optional.ofNullable(headers.get(name)),
-            () -> query),
+            () -> query,
+            Map.of(),
+            List.of()),
         query,
         one -> false,
         first::request);

@@ -293,7 +293,8 @@ class ForeignInputIT {
     for (String text : List.of("0x1234", "4660 (0x1234)", "\u200e12 34", "serial=1234")) {
       assertThat(resolve(text, false)).isEqualTo(0x1234);
     }
-    assertThat(Serials.parse(BigInteger.ONE.shiftLeft(158).toString()).bitLength()).isEqualTo(159);
+    assertThat(Serials.typed(BigInteger.ONE.shiftLeft(158).toString()).value().bitLength())
+        .isEqualTo(159);
   }
 
   private BigInteger resolve(String text, boolean allowUnknown) throws InterruptedException {

@@ -70,21 +70,6 @@ public record Settings(
     kinds = List.copyOf(kinds);
   }
 
-  /** Creates settings without a number of faults. */
-  public Settings(
-      RingPlan plan,
-      Duration length,
-      int documents,
-      int clients,
-      long pauseMillis,
-      int nemeses,
-      List<String> kinds,
-      Optional<Duration> lasting,
-      Optional<String> shared,
-      long seed) {
-    this(plan, length, documents, clients, pauseMillis, nemeses, kinds, lasting, shared, seed, 0);
-  }
-
   /** Returns a message naming the first missing program that virtual hosts need, if any. */
   public static Optional<String> missing() {
     return SystemCommand.missing(Hosts.NEEDS);

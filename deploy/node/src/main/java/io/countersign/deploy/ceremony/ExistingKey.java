@@ -105,15 +105,11 @@ public final class ExistingKey {
   }
 
   /**
-   * Checks every key that a plan imports, so that problems show before the ceremony starts.
+   * Checks every key that a plan imports, so that problems show before the ceremony starts, and
+   * says which OpenPGP keys they are.
    *
    * @throws IllegalArgumentException if a key cannot be imported or does not match the plan
    */
-  public static void require(Plan plan) throws IOException, InterruptedException {
-    require(plan, line -> {});
-  }
-
-  /** As the other overload, and says which OpenPGP keys they are. */
   public static void require(Plan plan, Consumer<String> say)
       throws IOException, InterruptedException {
     for (PlanKey key : plan.keys()) {

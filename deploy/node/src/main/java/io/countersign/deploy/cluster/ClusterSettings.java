@@ -243,11 +243,6 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
         .resolve();
   }
 
-  /** Loads the libraries' defaults into their cache. */
-  public static void readDefaults() {
-    readDefaults(AkkaClassLoader.INSTANCE);
-  }
-
   /** Loads the defaults that this class loader shows into their cache. */
   public static void readDefaults(AkkaClassLoader loader) {
     var _ = ConfigFactory.defaultReferenceUnresolved(loader);

@@ -10,7 +10,6 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
-import akka.actor.typed.receptionist.ServiceKey;
 import akka.cluster.ClusterEvent;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
@@ -123,11 +122,6 @@ public final class Post {
             new ParcelUnpacker(
                 parcel -> post.tell(new Arrived(parcel.from(), parcel.envelopes().size()))),
         party);
-  }
-
-  /** Returns a receptionist key for a party, for embedding programs. Nodes do not use it. */
-  public static ServiceKey<Parcel> key(String party) {
-    return ServiceKey.create(Parcel.class, "party-" + party);
   }
 
   private Behavior<Message> open() {

@@ -184,16 +184,6 @@ public record NodeConfig(CommonConfig common, Part part, Optional<Endpoint> apiB
       LockOutPolicy lockOut,
       Optional<DeviceConfig.Guard> guard)
       implements Part {
-    /** Creates the settings of a device whose passphrase is in a file. */
-    public DevicePart(
-        Path shares,
-        Path passphraseFile,
-        String engine,
-        boolean split,
-        LockOutPolicy lockOut,
-        Optional<DeviceConfig.Guard> guard) {
-      this(shares, PassphraseSource.ofFile(passphraseFile), engine, split, lockOut, guard);
-    }
 
     /** Returns the passphrase's file, or the empty path if a credential or token holds it. */
     public Path passphraseFile() {
@@ -341,30 +331,7 @@ public record NodeConfig(CommonConfig common, Part part, Optional<Endpoint> apiB
       boolean tokens,
       Set<InetAddress> proxies,
       Map<String, Endpoint> peers)
-      implements Part {
-    /** Creates the settings of a coordinator whose peers are at their usual addresses. */
-    public CoordinatorPart(
-        Endpoint api,
-        Path journal,
-        Duration voteDeadline,
-        Optional<DatabasePart> database,
-        Scheduling scheduling,
-        boolean tokens,
-        Set<InetAddress> proxies) {
-      this(api, journal, voteDeadline, database, scheduling, tokens, proxies, Map.of());
-    }
-
-    /** Creates the settings of a coordinator without proxies. */
-    public CoordinatorPart(
-        Endpoint api,
-        Path journal,
-        Duration voteDeadline,
-        Optional<DatabasePart> database,
-        Scheduling scheduling,
-        boolean tokens) {
-      this(api, journal, voteDeadline, database, scheduling, tokens, Set.of());
-    }
-  }
+      implements Part {}
 
   /**
    * A PostgreSQL database.

@@ -46,11 +46,6 @@ public record NotifyConfig(
     consoles = Map.copyOf(consoles);
   }
 
-  /** Creates settings with reminders, and without chats or links. */
-  public NotifyConfig(Optional<URI> webhook, Optional<Mail> mail) {
-    this(webhook, mail, Map.of(), Map.of(), true);
-  }
-
   /**
    * An SMTP server and the approvers' addresses.
    *

@@ -33,11 +33,6 @@ public record PassphraseSource(Path file, String credential, String token) {
   private static final String DIRECTORY = "CREDENTIALS_DIRECTORY";
   private static final Pattern CREDENTIAL = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._@-]{0,254}");
 
-  /** Returns the source for a plain file. */
-  public static PassphraseSource ofFile(Path file) {
-    return new PassphraseSource(file, "", "");
-  }
-
   /** Returns true if a credential can have this name. */
   public static boolean isCredentialName(String name) {
     return CREDENTIAL.matcher(name).matches();

@@ -22,11 +22,6 @@ public record ValidatorFile(
   private static final int VERSION = 1;
   private static final int TLS_PORT = 443;
 
-  /** Creates settings with the standard port for TLS. */
-  public ValidatorFile(List<NameRule> networks, Optional<Endpoint> resolver, int httpPort) {
-    this(networks, resolver, httpPort, TLS_PORT);
-  }
-
   /**
    * Reads the file.
    *

@@ -56,11 +56,6 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
       String at,
       long leftOut) {}
 
-  /** Creates a webhook whose posts are not signed. */
-  public AlarmHook(URI hook, String ring, Clock clock, List<Duration> pauses) {
-    this(hook, ring, clock, pauses, new byte[0]);
-  }
-
   /**
    * @param hook an {@code http} or {@code https} URL; the latter uses the JVM's trust store
    * @param pauses the delay before each retry

@@ -172,14 +172,8 @@ public final class HeartbeatSource implements AutoCloseable {
 
   /**
    * Sends heartbeats until the thread is interrupted, or this source is revoked, moved or replaced.
-   * A revoked device gets none, so its guard disarms it, and erases it if so configured.
-   */
-  public void run() throws IOException {
-    run(List::of);
-  }
-
-  /**
-   * Like {@link #run()}, and also begins to serve devices that join the ring.
+   * It begins to serve devices that join the ring. A revoked device gets none, so its guard disarms
+   * it, and erases it if so configured.
    *
    * @param configured reads the targets again; called while a device that counts on this source has
    *     none

@@ -42,13 +42,8 @@ public final class LinkClient implements DeviceLink {
 
   /**
    * @param tls must trust only the device
-   * @param device the device's address
+   * @param address looks up the device's address for each connection
    */
-  public LinkClient(ActorSystem<?> system, RingTls tls, Endpoint device) {
-    this(system, tls, () -> device);
-  }
-
-  /** Creates a client that looks up the device's address for each connection. */
   public LinkClient(ActorSystem<?> system, RingTls tls, Supplier<Endpoint> address) {
     this.system = system;
     this.tls = tls;

@@ -85,7 +85,7 @@ class AlarmHookIT {
 
   private AlarmHook hook() {
     URI uri = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/hook");
-    return new AlarmHook(uri, "local", Clock.fixed(NOW, ZoneOffset.UTC), QUICK);
+    return new AlarmHook(uri, "local", Clock.fixed(NOW, ZoneOffset.UTC), QUICK, new byte[0]);
   }
 
   private static Alarm alarm(int count) {
@@ -171,7 +171,11 @@ class AlarmHookIT {
     int port = TestPorts.reserve();
     AlarmHook hook =
         new AlarmHook(
-            URI.create("http://127.0.0.1:" + port), "local", Clock.systemUTC(), List.of());
+            URI.create("http://127.0.0.1:" + port),
+            "local",
+            Clock.systemUTC(),
+            List.of(),
+            new byte[0]);
     hook.raise(alarm(1));
     hook.close();
     assertThat(taken).isEmpty();
@@ -190,7 +194,8 @@ class AlarmHookIT {
           exchange.sendResponseHeaders(200, 1000);
           exchange.getResponseBody().flush();
         });
-    try (AlarmHook hook = new AlarmHook(at("/stalls"), "local", Clock.systemUTC(), QUICK)) {
+    try (AlarmHook hook =
+        new AlarmHook(at("/stalls"), "local", Clock.systemUTC(), QUICK, new byte[0])) {
       hook.raise(alarm(1));
       hook.raise(alarm(2));
 
@@ -243,7 +248,8 @@ class AlarmHookIT {
     appender.start();
     Logger logger = (Logger) LoggerFactory.getLogger(AlarmHook.class);
     logger.addAppender(appender);
-    try (AlarmHook hook = new AlarmHook(at("/T0KEN?T0KEN"), "local", Clock.systemUTC(), QUICK)) {
+    try (AlarmHook hook =
+        new AlarmHook(at("/T0KEN?T0KEN"), "local", Clock.systemUTC(), QUICK, new byte[0])) {
       hook.raise(alarm(1));
 
       assertThat(logged.poll(60, TimeUnit.SECONDS)).contains("127.0.0.1").doesNotContain("T0KEN");

@@ -127,7 +127,7 @@ class HeartbeatSourceIT {
 
   private static void run(HeartbeatSource source, CompletableFuture<Void> ended) {
     try {
-      source.run();
+      source.run(List::of);
       ended.complete(null);
     } catch (java.io.IOException | RuntimeException e) {
       ended.completeExceptionally(e);

@@ -239,7 +239,8 @@ class LinkIT {
 
   @Test
   void whatCannotBeSentIsSaidToBeLostAndNothingIsHeldBack() throws Exception {
-    try (LinkClient client = new LinkClient(kit.system(), tlsOf(TestRing.server(1)), address)) {
+    try (LinkClient client =
+        new LinkClient(kit.system(), tlsOf(TestRing.server(1)), () -> address)) {
       assertThat(client.send(ONE).toCompletableFuture().get()).isFalse();
     }
     server().send(TestRing.COORDINATOR, TWO, ABOUT);
@@ -281,7 +282,7 @@ class LinkIT {
   }
 
   private LinkClient client(String party) {
-    LinkClient client = new LinkClient(kit.system(), tlsOf(party), address);
+    LinkClient client = new LinkClient(kit.system(), tlsOf(party), () -> address);
     client.open(heard);
     return client;
   }

@@ -150,6 +150,11 @@ public final class PageParts {
 
   private static WebRoute.Call call(byte[] body) {
     return new WebRoute.Call(
-        "", InetAddress.getLoopbackAddress(), name -> Optional.empty(), () -> body);
+        "",
+        InetAddress.getLoopbackAddress(),
+        name -> Optional.empty(),
+        () -> body,
+        Map.of(),
+        List.of());
   }
 }

@@ -72,11 +72,6 @@ public final class PrepareChecks {
     this.limits = limits;
   }
 
-  /** Checks a request that comes without a batch or grant. */
-  public Checked check(Prepare prepare, Instant now) {
-    return check(prepare, Optional.empty(), now);
-  }
-
   /**
    * Runs all checks, in the order given in docs/cryptography.md.
    *

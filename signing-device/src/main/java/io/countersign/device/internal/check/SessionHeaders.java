@@ -43,12 +43,6 @@ public final class SessionHeaders {
         .header(key, request, requestId, grantSlot);
   }
 
-  /** Computes the session header of a request that is not made under a grant. */
-  public SessionHeader header(
-      Ring.KeySet key, SigningRequest request, Octets requestId, Plan plan) {
-    return header(key, request, requestId, plan, OptionalInt.empty());
-  }
-
   /** Returns the device that has the given index in a key, and with it its identity key. */
   public Ring.Party party(Ring.KeySet key, int index) {
     return ring.party(key.device(index).name()).orElseThrow();

@@ -59,19 +59,6 @@ public sealed interface DeviceEvent {
       approvals = List.copyOf(approvals);
     }
 
-    /** Creates the vote for a request that has approvals of its own. */
-    public Voted(
-        SignedRequest signed,
-        List<String> approvals,
-        Plan plan,
-        HeaderHash header,
-        int index,
-        Octets signature,
-        long ringRecord,
-        Instant at) {
-      this(signed, approvals, plan, header, index, signature, ringRecord, at, Optional.empty());
-    }
-
     @Override
     public Octets request() {
       return signed.id();

@@ -193,6 +193,7 @@ class AgentCallsTest {
         () -> RING.tls(TestRing.COORDINATOR).createSSLEngine(),
         clock,
         HttpSetup.Limits.defaults(),
-        next -> {});
+        next -> {},
+        false);
   }
 }

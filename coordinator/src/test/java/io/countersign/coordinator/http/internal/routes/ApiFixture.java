@@ -17,6 +17,7 @@ import io.countersign.coordinator.http.internal.WebListener;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.ca.OpenPgpReading;
 import io.countersign.coordinator.internal.ca.OpenPgpStore;
+import io.countersign.coordinator.internal.history.ChangeTitles;
 import io.countersign.coordinator.internal.history.RequestHistory;
 import io.countersign.coordinator.journal.SyncedJournal;
 import io.countersign.protocol.evidence.AgentCall;
@@ -101,7 +102,10 @@ final class ApiFixture {
     RequestHistory.get(coordinator.system())
         .follow(
             new RequestHistory.Sources(
-                folder, SyncedJournal.get(coordinator.system()).file().source(), false));
+                folder,
+                SyncedJournal.get(coordinator.system()).file().source(),
+                false,
+                ChangeTitles.NONE));
     HttpSetup setup = setup(Clock.systemUTC());
     this.handler =
         ApiServer.serving(

@@ -96,7 +96,8 @@ class HttpApiIT {
             HttpApiIT::engine,
             Clock.systemUTC(),
             limits(bodyTime),
-            MemoryRecords.from(RING.text()));
+            MemoryRecords.from(RING.text()),
+            false);
     var system = coordinator.system();
     return ApiServer.listen(
         system, ApiServer.serving(system, system, setup, Optional.empty()), setup, Set.of());

@@ -53,7 +53,8 @@ class RecordsApiIT {
             this::engine,
             Clock.systemUTC(),
             HttpSetup.Limits.defaults(),
-            records);
+            records,
+            false);
     var system = coordinator.system();
     this.listener =
         ApiServer.listen(

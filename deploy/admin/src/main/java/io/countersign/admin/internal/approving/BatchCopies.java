@@ -35,16 +35,9 @@ final class BatchCopies {
    * Returns the matches by slot. Only an entry whose whole meaning is on the sheet may have no
    * file.
    *
-   * @throws AdminException that names the files which are missing or differ
-   */
-  static Map<Integer, CopyComparison> confirm(
-      Ring ring, Mandate batch, KeyFacts key, Path directory) throws IOException {
-    return confirm(ring, batch, key, directory, Set.of(), /* whole= */ false);
-  }
-
-  /**
    * @param texts the signed texts that the approver has confirmed
    * @param whole true to count the wrong files first, and then name them all
+   * @throws AdminException that names the files which are missing or differ
    */
   static Map<Integer, CopyComparison> confirm(
       Ring ring, Mandate batch, KeyFacts key, Path directory, Set<String> texts, boolean whole)

@@ -50,13 +50,6 @@ public final class Demands {
   private record Demand(String name, String value) {}
 
   /**
-   * @throws AdminException if one is malformed
-   */
-  public Demands(List<String> typed) {
-    this(typed, /* allowSigningInput= */ false);
-  }
-
-  /**
    * @param allowSigningInput true to accept a file that may have been approved as the signed bytes
    *     of another
    * @throws AdminException if one is malformed

@@ -37,6 +37,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -288,7 +289,9 @@ class BatchCopiesTest {
                   MADE.ring(),
                   MAKE.of(Batch.PURPOSE, Batch.of(entries)),
                   KeyFacts.of(KEY, Instant.EPOCH),
-                  top)
+                  top,
+                  Set.of(),
+                  /* whole= */ false)
               .values()
               .stream()
               .allMatch(one -> one.warnings().isEmpty())
@@ -305,7 +308,8 @@ class BatchCopiesTest {
   }
 
   private Map<Integer, CopyComparison> confirm(Mandate batch) throws IOException {
-    return BatchCopies.confirm(MADE.ring(), batch, KeyFacts.of(KEY, Instant.EPOCH), folder);
+    return BatchCopies.confirm(
+        MADE.ring(), batch, KeyFacts.of(KEY, Instant.EPOCH), folder, Set.of(), /* whole= */ false);
   }
 
   private static Mandate byDigest(long size) {

@@ -52,6 +52,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
@@ -292,7 +293,12 @@ class DishonestRequesterIT {
   private static boolean passes(Attempt one, Path copies) throws IOException {
     try {
       BatchCopies.confirm(
-          MADE.ring(), MAKE.of(Batch.PURPOSE, Batch.of(List.of(one.entry()))), keyOf(one), copies);
+          MADE.ring(),
+          MAKE.of(Batch.PURPOSE, Batch.of(List.of(one.entry()))),
+          keyOf(one),
+          copies,
+          Set.of(),
+          /* whole= */ false);
       return true;
     } catch (AdminException refused) {
       assertThat(refused).hasMessageContaining("entry 1, " + one.copy().getFileName());

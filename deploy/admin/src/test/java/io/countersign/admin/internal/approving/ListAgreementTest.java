@@ -73,7 +73,9 @@ class ListAgreementTest {
     KeyFacts key =
         KeyFacts.of(MADE.ring().key(TestRing.MAIN).orElseThrow().verificationKey(), Instant.EPOCH);
     for (ListedFiles copies : List.of(asked, later)) {
-      assertThat(BatchCopies.confirm(MADE.ring(), batch, key, copies.list().from()))
+      assertThat(
+              BatchCopies.confirm(
+                  MADE.ring(), batch, key, copies.list().from(), Set.of(), /* whole= */ false))
           .hasSameSizeAs(meant);
     }
     assertThat(new CopyPairing(later.list().from()).omittedBy(batch.entries()))

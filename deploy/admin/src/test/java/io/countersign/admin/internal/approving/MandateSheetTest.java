@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,13 +102,16 @@ class MandateSheetTest {
   void everyEntryMustMatchAFileBelowTheDirectory(@TempDir Path folder) throws IOException {
     Mandate batch = MAKE.batch("a", "b");
     Files.writeString(folder.resolve("a"), "a");
-    assertThatThrownBy(() -> BatchCopies.confirm(MADE.ring(), batch, FACTS, folder))
+    assertThatThrownBy(() ->
+            BatchCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
         .hasMessageContaining("entry 2, b, and");
     Files.writeString(folder.resolve("b"), "c");
-    assertThatThrownBy(() -> BatchCopies.confirm(MADE.ring(), batch, FACTS, folder))
+    assertThatThrownBy(() ->
+            BatchCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
         .hasMessageContaining("is not the document of entry 2");
     Files.writeString(Files.createDirectory(folder.resolve("sub")).resolve("b"), "b");
-    assertThat(BatchCopies.confirm(MADE.ring(), batch, FACTS, folder)).containsOnlyKeys(0, 1);
+    assertThat(BatchCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
+        .containsOnlyKeys(0, 1);
   }
 
   @Test
@@ -131,18 +135,21 @@ class MandateSheetTest {
     }
     Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(entries));
 
-    assertThat(BatchCopies.confirm(MADE.ring(), batch, FACTS, folder)).hasSize(4);
+    assertThat(BatchCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
+        .hasSize(4);
     assertThat(
             MandateReview.of(
                     MADE.ring(),
                     batch,
-                    BatchCopies.confirm(MADE.ring(), batch, FACTS, folder),
+                    BatchCopies.confirm(
+                        MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false),
                     false)
                 .body())
         .filteredOn("  | release"::equals)
         .hasSize(4);
     Files.writeString(file, "Release");
-    assertThatThrownBy(() -> BatchCopies.confirm(MADE.ring(), batch, FACTS, folder))
+    assertThatThrownBy(() ->
+            BatchCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
         .hasMessageContaining("is not the document of entry 1");
   }
 
@@ -165,8 +172,14 @@ class MandateSheetTest {
     Files.writeString(folder.resolve("b"), "b");
     Files.writeString(folder.resolve("c"), "x");
 
-    assertThatThrownBy(
-            () -> BatchCopies.confirm(MADE.ring(), MAKE.batch("a", "b", "c", "d"), FACTS, folder))
+    assertThatThrownBy(() ->
+            BatchCopies.confirm(
+                MADE.ring(),
+                MAKE.batch("a", "b", "c", "d"),
+                FACTS,
+                folder,
+                Set.of(),
+                /* whole= */ false))
         .hasMessageContainingAll("entry 1, a", "entry 3, c", "entry 4, d")
         .hasMessageNotContaining("entry 2");
   }
@@ -190,7 +203,8 @@ class MandateSheetTest {
             "1. app",
             "    file, as stated: 9 bytes, format authenticode",
             "    SHA-256 " + "0".repeat(64));
-    assertThatThrownBy(() -> BatchCopies.confirm(MADE.ring(), batch, FACTS, folder))
+    assertThatThrownBy(() ->
+            BatchCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
         .hasMessageContaining("has no such file");
   }
 
@@ -207,7 +221,8 @@ class MandateSheetTest {
               bytes.sha256().hex(),
               bytes);
       Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(List.of(entry)));
-      assertThatThrownBy(() -> BatchCopies.confirm(MADE.ring(), batch, FACTS, folder))
+      assertThatThrownBy(() ->
+              BatchCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
           .hasMessageContaining("has no such file");
     }
   }

@@ -7,6 +7,7 @@ import io.countersign.admin.Listener;
 import io.countersign.admin.internal.changes.join.Installer;
 import io.countersign.admin.internal.changes.join.Welcome;
 import io.countersign.admin.internal.changes.party.DeviceRequest;
+import io.countersign.admin.internal.changes.party.FirstToken;
 import io.countersign.admin.internal.changes.party.JoinRequest;
 import io.countersign.admin.internal.changes.party.JoiningDevice;
 import io.countersign.coordinator.internal.assessment.Step;
@@ -47,7 +48,8 @@ class SiteExclusionIT {
   private static List<JoinRequest> nodes(Path at, String site) throws IOException {
     List<Plan.Seat> seats = Site.parse(site, site + ".example", true).seats();
     Octets file =
-        new JoiningDevice(at, site, seats.get(0).address(), seats.get(0).door(), "")
+        new JoiningDevice(
+                at, site, seats.get(0).address(), seats.get(0).door(), "", FirstToken.NONE)
             .request(Optional.empty(), seats.subList(1, seats.size()));
     return DeviceRequest.decode(file.toByteArray()).nodes();
   }

@@ -37,12 +37,15 @@ class DemandsTest {
         "amber",
         Optional.of(List.of(delegates))
             .filter(by -> !by.isEmpty())
-            .map(by -> new EvidenceReport.OnBehalf("plain", by, "", 0, "")));
+            .map(by -> new EvidenceReport.OnBehalf("plain", by, "", 0, "")),
+        Map.of(),
+        Optional.empty());
   }
 
   private static List<String> unmet(
       String demand, Optional<Cover> cover, Optional<TokenClaims> job, Approver... approvers) {
-    return new Demands(List.of(demand)).unmet(report(asked -> asked, cover, approvers), job, true);
+    return new Demands(List.of(demand), /* allowSigningInput= */ false)
+        .unmet(report(asked -> asked, cover, approvers), job, true);
   }
 
   private static EvidenceReport report(
@@ -63,7 +66,11 @@ class DemandsTest {
             Instant.EPOCH,
             null);
     return new EvidenceReport(
-        findings, Map.of("amber", List.of(approvers)), cover, Map.of("tag", "v2.4"));
+        findings,
+        Map.of("amber", List.of(approvers)),
+        cover,
+        Map.of("tag", "v2.4"),
+        Optional.empty());
   }
 
   private static boolean isMet(String demand, Approver... approvers) {
@@ -74,7 +81,17 @@ class DemandsTest {
   void countsEachPersonOnceAndNoMachine() {
     assertThat(isMet("approvers=2", person("ada"), person("bo"))).isTrue();
     assertThat(isMet("approvers=2", person("ada"), person("ada"))).isFalse();
-    assertThat(isMet("approvers=2", person("ada"), new Approver("bot", AgentKind.MACHINE, "amber")))
+    assertThat(
+            isMet(
+                "approvers=2",
+                person("ada"),
+                new Approver(
+                    "bot",
+                    AgentKind.MACHINE,
+                    "amber",
+                    Optional.empty(),
+                    Map.of(),
+                    Optional.empty())))
         .isFalse();
     assertThat(isMet("approvers=2", person("ada", "bo"), person("bo"))).isFalse();
     assertThat(isMet("approvers=2", person("ada", "bo", "cy"))).isFalse();
@@ -82,8 +99,8 @@ class DemandsTest {
 
   @Test
   void aBatchHasApproversAndAGrantHasNone() {
-    Optional<Cover> batch = Optional.of(new Cover("batch", "", 1, 1, 0, 0));
-    Optional<Cover> grant = Optional.of(new Cover("grant", "", 1, 1, 0, 0));
+    Optional<Cover> batch = Optional.of(new Cover("batch", "", 1, 1, 0, 0, ""));
+    Optional<Cover> grant = Optional.of(new Cover("grant", "", 1, 1, 0, 0, ""));
 
     assertThat(unmet("approver=ada", batch, Optional.empty(), person("ada"))).isEmpty();
     assertThat(unmet("approver=ada", grant, Optional.empty(), person("ada")))
@@ -110,13 +127,28 @@ class DemandsTest {
   void noDelegateOrMachineMeetsADemandForSomeoneInPerson() {
     assertThat(isMet("approver=ada", person("ada", "bo"))).isTrue();
     assertThat(isMet("in-person=ada", person("ada", "bo"))).isFalse();
-    assertThat(isMet("in-person=ada", new Approver("ada", AgentKind.MACHINE, "amber"))).isFalse();
+    assertThat(
+            isMet(
+                "in-person=ada",
+                new Approver(
+                    "ada",
+                    AgentKind.MACHINE,
+                    "amber",
+                    Optional.empty(),
+                    Map.of(),
+                    Optional.empty())))
+        .isFalse();
     assertThat(isMet("in-person=ada", person("ada"))).isTrue();
   }
 
   private static Approver built(AgentKind kind, String device, String node) {
     return new Approver(
-        "bot", kind, device, Optional.empty(), Map.of("bot", "matches the build at " + node));
+        "bot",
+        kind,
+        device,
+        Optional.empty(),
+        Map.of("bot", "matches the build at " + node),
+        Optional.empty());
   }
 
   @Test
@@ -128,7 +160,12 @@ class DemandsTest {
     assertThat(isMet("rebuilders=2", fra, built(AgentKind.MACHINE, "fra", "two"))).isFalse();
     assertThat(isMet("rebuilders=2", fra, built(AgentKind.PERSON, "ams", "two"))).isFalse();
     assertThat(isMet("rebuilder=fra", fra)).isTrue();
-    assertThat(isMet("rebuilder=ams", fra, new Approver("bot", AgentKind.MACHINE, "ams")))
+    assertThat(
+            isMet(
+                "rebuilder=ams",
+                fra,
+                new Approver(
+                    "bot", AgentKind.MACHINE, "ams", Optional.empty(), Map.of(), Optional.empty())))
         .isFalse();
   }
 
@@ -158,7 +195,7 @@ class DemandsTest {
     assertThat(
             unmet(
                     "compared=1",
-                    Optional.of(new Cover("grant", "", 1, 1, 0, 0)),
+                    Optional.of(new Cover("grant", "", 1, 1, 0, 0, "")),
                     Optional.empty(),
                     ada)
                 .toString())
@@ -186,7 +223,9 @@ class DemandsTest {
                     : asked.withSubject(new FileSubject("a", 1, "ab".repeat(32), stated, Map.of())),
             Optional.empty());
 
-    assertThat(new Demands(List.of("format=" + demanded)).unmet(report, Optional.empty(), bare))
+    assertThat(
+            new Demands(List.of("format=" + demanded), /* allowSigningInput= */ false)
+                .unmet(report, Optional.empty(), bare))
         .hasSize(met ? 0 : 1);
   }
 }

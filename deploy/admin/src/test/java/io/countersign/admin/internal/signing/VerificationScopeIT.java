@@ -212,7 +212,10 @@ class VerificationScopeIT {
             TrustAnchor.of(MADE.pin())
                 .verify(EvidenceFiles.read(folder.resolve("evidence")).records()),
             Map.of())
-        .requireInScope(verifier, Optional.of(file), new Demands(List.of(demand)));
+        .requireInScope(
+            verifier,
+            Optional.of(file),
+            new Demands(List.of(demand), /* allowSigningInput= */ false));
   }
 
   private static FormatSigning signing(String format, Path file) {
@@ -265,7 +268,7 @@ class VerificationScopeIT {
   }
 
   private String verify(Path file, Path signature, String... demands) throws IOException {
-    return verify(file, signature, new Demands(List.of(demands)));
+    return verify(file, signature, new Demands(List.of(demands), /* allowSigningInput= */ false));
   }
 
   private String verify(Path file, Path signature, Demands demands) throws IOException {

@@ -7,6 +7,7 @@ import io.countersign.admin.Listener;
 import io.countersign.admin.internal.changes.join.Installation;
 import io.countersign.admin.internal.changes.join.Welcome;
 import io.countersign.admin.internal.changes.party.DeviceRequest;
+import io.countersign.admin.internal.changes.party.FirstToken;
 import io.countersign.admin.internal.changes.party.JoiningDevice;
 import io.countersign.admin.internal.changes.party.Newcomer;
 import io.countersign.admin.internal.changes.party.PartyChanges;
@@ -71,7 +72,8 @@ class HostFindingsIT {
   void installASite() throws IOException {
     List<Plan.Seat> seats = Site.parse("fra", "203.0.113.7", false).withApprovers().seats();
     Octets request =
-        new JoiningDevice(home, "fra", seats.get(0).address(), seats.get(0).door(), "")
+        new JoiningDevice(
+                home, "fra", seats.get(0).address(), seats.get(0).door(), "", FirstToken.NONE)
             .request(Optional.empty(), seats.subList(1, seats.size()));
     RingChange change = RingChange.of(ring);
     DeviceRequest.decode(request.toByteArray()).nodes().forEach(node -> change.put(node.party()));
@@ -156,7 +158,8 @@ class HostFindingsIT {
     Path ams = Files.createDirectory(home.resolve("ams-host"));
     List<Plan.Seat> seats = Site.parse("ams", "203.0.113.9", false).seats();
     Octets request =
-        new JoiningDevice(ams, "ams", seats.get(0).address(), seats.get(0).door(), "")
+        new JoiningDevice(
+                ams, "ams", seats.get(0).address(), seats.get(0).door(), "", FirstToken.NONE)
             .request(Optional.empty(), seats.subList(1, seats.size()));
     RingChange change =
         PartyChanges.move(ring, TestRing.COORDINATOR, Endpoint.parse("203.0.113.9:7103"));
@@ -303,7 +306,8 @@ class HostFindingsIT {
     Path other = Files.createDirectory(home.resolve("other"));
     List<Plan.Seat> seats = Site.parse("fra", "203.0.113.7", false).seats();
     Octets request =
-        new JoiningDevice(other, "fra", seats.get(0).address(), seats.get(0).door(), "")
+        new JoiningDevice(
+                other, "fra", seats.get(0).address(), seats.get(0).door(), "", FirstToken.NONE)
             .request(Optional.empty(), seats.subList(1, seats.size()));
     RingChange change = RingChange.of(ring);
     change.put(DeviceRequest.decode(request.toByteArray()).nodes().get(1).party());

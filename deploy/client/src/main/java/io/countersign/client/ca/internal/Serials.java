@@ -42,10 +42,6 @@ public final class Serials {
   private Serials() {}
 
   /** Reads a number as hexadecimal, unless it can only be decimal. */
-  public static BigInteger parse(String text) {
-    return typed(text).value();
-  }
-
   public static Typed typed(String text) {
     String bare = MARGIN.matcher(text).replaceAll("");
     Matcher both = BOTH.matcher(bare);

@@ -42,11 +42,6 @@ public record WebRoute(String method, String path, int maxBytes, Handler handler
       Body body,
       Map<String, String> query,
       List<X509Certificate> certificates) {
-    /** Creates a call without a query or certificate. */
-    public Call(
-        String rest, InetAddress caller, Function<String, Optional<String>> header, Body body) {
-      this(rest, caller, header, body, Map.of(), List.of());
-    }
 
     public Optional<String> query(String name) {
       return Optional.ofNullable(query.get(name));

@@ -24,7 +24,9 @@ class CaCallsTest {
           "",
           InetAddress.getLoopbackAddress(),
           name -> Optional.empty(),
-          () -> Json.write(Map.of("key", TestRing.MAIN, "path", "/v1/keys/main/crl")));
+          () -> Json.write(Map.of("key", TestRing.MAIN, "path", "/v1/keys/main/crl")),
+          Map.of(),
+          List.of());
 
   private final AtomicInteger reads = new AtomicInteger();
 

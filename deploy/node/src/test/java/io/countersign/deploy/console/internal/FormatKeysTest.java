@@ -37,7 +37,12 @@ class FormatKeysTest {
   private static final Instant YEARS_AGO = Instant.parse("2015-03-04T05:06:07Z");
   private static final WebRoute.Call CALL =
       new WebRoute.Call(
-          "", InetAddress.getLoopbackAddress(), name -> Optional.empty(), () -> new byte[0]);
+          "",
+          InetAddress.getLoopbackAddress(),
+          name -> Optional.empty(),
+          () -> new byte[0],
+          Map.of(),
+          List.of());
 
   private final Refusal away = new Refusal(502, "upstream", "no answer");
 

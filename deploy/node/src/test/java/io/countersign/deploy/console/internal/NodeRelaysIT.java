@@ -23,6 +23,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.Test;
@@ -81,7 +82,8 @@ class NodeRelaysIT {
 
   private static WebRoute.Call call(String rest, int host) throws IOException {
     InetAddress caller = InetAddress.getByAddress(new byte[] {127, 0, 1, (byte) host});
-    return new WebRoute.Call(rest, caller, name -> Optional.empty(), () -> new byte[0]);
+    return new WebRoute.Call(
+        rest, caller, name -> Optional.empty(), () -> new byte[0], Map.of(), List.of());
   }
 
   private static NodeRelays relays(Path folder, int port) throws IOException {

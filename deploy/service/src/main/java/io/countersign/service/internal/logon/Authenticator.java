@@ -4,7 +4,6 @@ import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.policy.Caller;
-import io.countersign.service.internal.policy.DualControl;
 import io.countersign.service.internal.policy.Workload;
 import java.io.IOException;
 import java.nio.CharBuffer;
@@ -63,15 +62,6 @@ public final class Authenticator {
     this.local = config.usersFile().map(file -> new LocalModule(file, settings::requireUser));
     this.requesters = requesters;
     this.clock = clock;
-  }
-
-  /** An authenticator whose settings are not under dual control. */
-  public Authenticator(
-      LogonConfig config, Function<X509Certificate, Optional<String>> requesters, Clock clock) {
-    this(
-        new CriticalSettings(config, DualControl.NO_SYSLOG, () -> DualControl.NONE),
-        requesters,
-        clock);
   }
 
   public CriticalSettings settings() {

@@ -20,10 +20,6 @@ public final class PolicyReader {
 
   private PolicyReader() {}
 
-  public static Policy read(Path file) {
-    return parse(text(file), file.toString());
-  }
-
   /** Returns the text that the record's hash covers: no byte-order mark, and LF line ends. */
   public static String text(Path file) {
     Findings findings = new Findings();

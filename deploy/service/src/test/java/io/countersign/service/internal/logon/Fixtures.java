@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.countersign.deploy.config.ConfigBlocks;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.service.internal.ServiceException;
+import io.countersign.service.internal.policy.DualControl;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -40,7 +41,9 @@ final class Fixtures {
 
   static Authenticator authenticator(Path folder, String text) {
     return new Authenticator(
-        config(folder, text), _ -> Optional.empty(), Clock.fixed(NOW, ZoneOffset.UTC));
+        new CriticalSettings(config(folder, text), DualControl.NO_SYSLOG, () -> DualControl.NONE),
+        _ -> Optional.empty(),
+        Clock.fixed(NOW, ZoneOffset.UTC));
   }
 
   static void write(Path file, String text) throws IOException {

@@ -11,6 +11,7 @@ import io.countersign.service.internal.keys.BaseKey;
 import io.countersign.service.internal.keys.KeyServer;
 import io.countersign.service.internal.keys.TestKeys;
 import io.countersign.service.internal.policy.Caller;
+import io.countersign.service.internal.policy.DualControl;
 import io.countersign.service.internal.policy.ExamplePolicy;
 import io.countersign.service.internal.policy.Policy;
 import io.countersign.service.internal.policy.PolicyReader;
@@ -94,7 +95,10 @@ class LogonTest {
     Clock clock = ((InstantSource) () -> now).withZone(ZoneOffset.UTC);
     Authenticator authenticator =
         new Authenticator(
-            Fixtures.config(folder, "local.users-file = users"),
+            new CriticalSettings(
+                Fixtures.config(folder, "local.users-file = users"),
+                DualControl.NO_SYSLOG,
+                () -> DualControl.NONE),
             presented -> Optional.ofNullable(requesters.get(presented)),
             clock);
     Logon logon = new Logon(authenticator, domain, "node", () -> policy, its, clock);

@@ -17,8 +17,10 @@ import io.countersign.service.internal.assessment.State;
 import io.countersign.service.internal.keys.KeyServer;
 import io.countersign.service.internal.keys.TestKeys;
 import io.countersign.service.internal.logon.Authenticator;
+import io.countersign.service.internal.logon.CriticalSettings;
 import io.countersign.service.internal.logon.Logon;
 import io.countersign.service.internal.logon.LogonConfig;
+import io.countersign.service.internal.policy.DualControl;
 import io.countersign.service.internal.policy.ExamplePolicy;
 import io.countersign.service.internal.storage.MemoryStorage;
 import java.io.IOException;
@@ -155,7 +157,10 @@ class RingSyncTest {
     KeyServer keys = TestKeys.open(storage);
     Authenticator authenticator =
         new Authenticator(
-            ConfigBlocks.read("logon", "", folder, LogonConfig::read),
+            new CriticalSettings(
+                ConfigBlocks.read("logon", "", folder, LogonConfig::read),
+                DualControl.NO_SYSLOG,
+                () -> DualControl.NONE),
             shown -> Optional.empty(),
             clock);
     Logon logon = new Logon(authenticator, "test", "one", policy::require, keys, clock);

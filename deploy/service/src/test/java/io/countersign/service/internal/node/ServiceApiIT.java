@@ -31,10 +31,12 @@ import io.countersign.service.internal.http.ServiceApi;
 import io.countersign.service.internal.keys.KeyServer;
 import io.countersign.service.internal.keys.TestKeys;
 import io.countersign.service.internal.logon.Authenticator;
+import io.countersign.service.internal.logon.CriticalSettings;
 import io.countersign.service.internal.logon.Logon;
 import io.countersign.service.internal.logon.LogonConfig;
 import io.countersign.service.internal.logon.UserFile;
 import io.countersign.service.internal.ops.MockRing;
+import io.countersign.service.internal.policy.DualControl;
 import io.countersign.service.internal.policy.ExamplePolicy;
 import io.countersign.service.internal.storage.FailingStorage;
 import io.countersign.service.internal.storage.Storage;
@@ -107,7 +109,11 @@ class ServiceApiIT {
     DurableFiles.create(passphrase, PASSWORD.getBytes(UTF_8));
     WebCertificate certificate = WebCertificate.generated(folder, "127.0.0.1", passphrase, CLOCK);
     KeyServer keys = TestKeys.open();
-    Authenticator authenticator = new Authenticator(users, any -> Optional.empty(), CLOCK);
+    Authenticator authenticator =
+        new Authenticator(
+            new CriticalSettings(users, DualControl.NO_SYSLOG, () -> DualControl.NONE),
+            any -> Optional.empty(),
+            CLOCK);
     Unsealed unsealed =
         new Unsealed(
             TestKeys.root(),

@@ -150,7 +150,8 @@ class PolicyTest {
       assertThat(PolicyReader.text(file)).isEqualTo(TEXT);
     }
     Files.writeString(file, TEXT + "#\n".repeat(128 * 1024));
-    assertThatThrownBy(() -> PolicyReader.read(file)).hasMessageContaining("more than 262144");
+    assertThatThrownBy(() -> PolicyReader.parse(PolicyReader.text(file)))
+        .hasMessageContaining("more than 262144");
   }
 
   @Test

@@ -26,9 +26,6 @@ import java.util.Optional;
  */
 public record JoiningDevice(
     Path home, String name, String address, String beats, String server, FirstToken token) {
-  public JoiningDevice(Path home, String name, String address, String beats, String server) {
-    this(home, name, address, beats, server, FirstToken.NONE);
-  }
 
   public Newcomer device() {
     return Newcomer.of(home, name);

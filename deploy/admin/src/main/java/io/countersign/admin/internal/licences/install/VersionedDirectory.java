@@ -11,14 +11,10 @@ import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.ProcessLock;
 import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,8 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.apache.commons.codec.digest.DigestUtils;
-import org.apache.commons.io.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,25 +159,12 @@ public final class VersionedDirectory implements AutoCloseable {
   }
 
   /**
-   * Copies a package to a private file, checks its size and hash, and unpacks that copy beside the
-   * installed versions. A version that is there already is checked but not unpacked again.
+   * Copies a package to a private file, and unpacks that copy beside the installed versions. A
+   * version that is there already is copied, so that its source checks it, but not unpacked again.
    *
-   * @param content the package, and nothing after it; the caller closes it
    * @param fileName the name for a package that is not an archive
    * @return the version's {@link #path}
    */
-  public Path stage(
-      Version version, long size, InputStream content, String fileName, Unpacker.Limits limits)
-      throws IOException {
-    return stage(
-        version,
-        out -> copy(content, size, version.sha256(), out),
-        fileName,
-        limits,
-        Listener.SILENT);
-  }
-
-  /** As the other {@code stage}, for a source that checks the package itself. */
   Path stage(
       Version version,
       CheckedSource source,
@@ -210,26 +191,6 @@ public final class VersionedDirectory implements AutoCloseable {
     }
     PrivateFiles.deleteTree(staging);
     return path;
-  }
-
-  private static void copy(InputStream content, long size, String sha256, OutputStream out)
-      throws IOException {
-    MessageDigest digest = DigestUtils.getSha256Digest();
-    long copied =
-        IOUtils.copyLarge(content, new DigestOutputStream(out, digest), 0, size, new byte[1 << 16]);
-    if (copied != size || content.read() >= 0) {
-      throw changed("is " + (copied < size ? "shorter" : "longer") + " than " + size + " bytes");
-    }
-    String found = HexFormat.of().formatHex(digest.digest());
-    if (!found.equals(sha256)) {
-      throw changed("has the SHA-256 hash " + found + ", not " + sha256);
-    }
-  }
-
-  private static AdminException changed(String how) {
-    return new AdminException(
-        Reason.INTEGRITY,
-        "the package is not the one that was approved: it " + how + ". Get it again");
   }
 
   /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.changes.party.DeviceRequest;
+import io.countersign.admin.internal.changes.party.FirstToken;
 import io.countersign.admin.internal.changes.party.JoinRequest;
 import io.countersign.admin.internal.changes.party.JoiningDevice;
 import io.countersign.admin.internal.changes.party.Newcomer;
@@ -291,7 +292,7 @@ class InstallationTest {
   void aPassphraseIsDestroyedOnlyOnceItsNewPlaceHoldsIt() throws IOException {
     DeviceRequest request =
         DeviceRequest.decode(
-            new JoiningDevice(home, "opal", "a.example:7000", "", "")
+            new JoiningDevice(home, "opal", "a.example:7000", "", "", FirstToken.NONE)
                 .request(Optional.empty())
                 .toByteArray());
     sign(RingChange.of(ring).put(request.device().party()));

@@ -14,6 +14,7 @@ import io.countersign.admin.internal.changes.join.Installer;
 import io.countersign.admin.internal.changes.join.Welcome;
 import io.countersign.admin.internal.changes.member.SiteMove;
 import io.countersign.admin.internal.changes.party.DeviceRequest;
+import io.countersign.admin.internal.changes.party.FirstToken;
 import io.countersign.admin.internal.changes.party.JoinRequest;
 import io.countersign.admin.internal.changes.party.JoiningDevice;
 import io.countersign.admin.internal.changes.party.Newcomer;
@@ -78,7 +79,8 @@ class LaterHostIT {
       throws IOException {
     List<Plan.Seat> seats = Site.parse(name, host, coordinator).withApprovers().seats();
     return read(
-        new JoiningDevice(at, name, seats.get(0).address(), seats.get(0).door(), "")
+        new JoiningDevice(
+                at, name, seats.get(0).address(), seats.get(0).door(), "", FirstToken.NONE)
             .request(Optional.empty(), seats.subList(1, seats.size())));
   }
 

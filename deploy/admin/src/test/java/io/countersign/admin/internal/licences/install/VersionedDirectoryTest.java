@@ -5,14 +5,13 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.Listener;
 import io.countersign.admin.internal.licences.install.VersionedDirectory.Version;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -59,17 +58,19 @@ class VersionedDirectoryTest {
   }
 
   @Test
-  void aPackageWithOtherBytesLeavesNothing() throws IOException {
+  void aPackageThatItsSourceRejectsLeavesNothing() throws IOException {
     install(directory, 1, step -> {});
     List<String> before = Archives.names(directory);
-    byte[] good = archive(2);
-    byte[] changed = good.clone();
-    changed[512]++;
     try (VersionedDirectory open = VersionedDirectory.open(directory, () -> {})) {
-      assertThatThrownBy(() -> stage(open, 2, changed)).hasMessageContaining("SHA-256");
-      assertThatThrownBy(() -> stage(open, 2, new byte[9])).hasMessageContaining("shorter");
-      assertThatThrownBy(() -> stage(open, 2, Arrays.copyOf(good, good.length + 1)))
-          .hasMessageContaining("longer");
+      assertThatThrownBy(() ->
+              stage(
+                  open,
+                  2,
+                  out -> {
+                    out.write(archive(3));
+                    throw new IOException("another package");
+                  }))
+          .hasMessage("another package");
       assertThatThrownBy(open::goBack).hasMessageContaining("no previous version");
     }
 
@@ -94,22 +95,19 @@ class VersionedDirectoryTest {
     return Archives.tar(file("a", "" + number), file("sub/b", "" + number));
   }
 
-  private static Version stage(VersionedDirectory open, int number, byte[] content)
+  private static Version stage(
+      VersionedDirectory open, int number, VersionedDirectory.CheckedSource source)
       throws IOException {
     byte[] good = archive(number);
     Version version = new Version("" + number, DigestUtils.sha256Hex(good));
-    open.stage(
-        version,
-        good.length,
-        new ByteArrayInputStream(content),
-        "x",
-        Unpacker.Limits.forPackage(1));
+    open.stage(version, source, "x", Unpacker.Limits.forPackage(1), Listener.SILENT);
     return version;
   }
 
   private static void install(Path into, int number, Consumer<String> steps) throws IOException {
     try (VersionedDirectory open = VersionedDirectory.open(into, () -> {}, steps)) {
-      open.switchTo(stage(open, number, archive(number)), Map.of("note", "" + number));
+      open.switchTo(
+          stage(open, number, out -> out.write(archive(number))), Map.of("note", "" + number));
     }
   }
 
