@@ -111,7 +111,8 @@ class MachineMandatesTest {
                     TestMandates.entry(name).alg(),
                     bytes.length(),
                     bytes.sha256().hex(),
-                    bytes))));
+                    bytes,
+                    null))));
   }
 
   @Test
@@ -220,7 +221,8 @@ class MachineMandatesTest {
     String alg = SignatureAlgorithm.ED25519.label();
     IntFunction<Mandate> ofSize =
         size ->
-            MAKE.batch(new Batch.Entry("a", "document", alg, size, "ab".repeat(64), Octets.EMPTY));
+            MAKE.batch(
+                new Batch.Entry("a", "document", alg, size, "ab".repeat(64), Octets.EMPTY, null));
 
     assertThatThrownBy(() -> charges.of(ofSize.apply(32))).hasMessageContaining("length of a hash");
     assertThat(charges.of(ofSize.apply(33))).containsEntry(rebuilt, 1);

@@ -41,7 +41,8 @@ public record MandateSamples(TestRing ring, Instant now) {
                     ALGORITHM.label(),
                     bytes.length(),
                     bytes.sha256().hex(),
-                    Octets.EMPTY))
+                    Octets.EMPTY,
+                    null))
             .toList();
     return mandate(Batch.PURPOSE, Batch.of(entries));
   }

@@ -292,7 +292,7 @@ class MandateDeviceTest {
     Batch.Entry named = TestMandates.enclosing(TestKeySignatures.NAME, bytes);
     Batch.Entry posing =
         new Batch.Entry(
-            "b.jar", "document", named.alg(), named.size(), named.digest(), Octets.EMPTY);
+            "b.jar", "document", named.alg(), named.size(), named.digest(), Octets.EMPTY, null);
     for (Mandate batch :
         List.of(
             MAKE.batch(named, TestMandates.entry("a.jar")),

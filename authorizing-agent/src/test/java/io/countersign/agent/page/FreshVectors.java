@@ -258,7 +258,8 @@ final class FreshVectors {
   private void mandates() {
     TestMandates mandates = new TestMandates(made, now);
     Batch.Entry whole =
-        new Batch.Entry("b", "document", RS256.label(), TEXT.length(), TEXT.sha256().hex(), TEXT);
+        new Batch.Entry(
+            "b", "document", RS256.label(), TEXT.length(), TEXT.sha256().hex(), TEXT, null);
     String batch = text(Batch.of(List.of(TestMandates.entry("a"), whole)).encode());
     String grant = text(mandates.terms(REQUESTER, "document", 1800, 5).encode());
     Map.of(

@@ -110,6 +110,7 @@ import io.countersign.service.internal.keys.Domain;
 import io.countersign.service.internal.keys.KeyInfo;
 import io.countersign.service.internal.keys.KeyServer;
 import io.countersign.service.internal.keys.KeySettings;
+import io.countersign.service.internal.keys.Roots;
 import io.countersign.service.internal.link.Catalogue;
 import io.countersign.service.internal.link.LinkKeys;
 import io.countersign.service.internal.logon.UserFile;
@@ -749,13 +750,18 @@ class Release020SamplesIT {
         KeyShare basalt = share(shares("basalt"), "basalt", "unwrap-main");
         KeyServer keys =
             KeyServer.open(
-                StoredRoot.open(
-                    "service",
-                    samples.keys("service"),
-                    storage,
-                    own,
-                    secret ->
-                        StoredSecret.open(secret, sharing("unwrap-main"), List.of(amber, basalt))),
+                new Roots(
+                    List.of(
+                        StoredRoot.open(
+                            "service",
+                            samples.keys("service"),
+                            storage,
+                            own,
+                            secret ->
+                                StoredSecret.open(
+                                    secret, sharing("unwrap-main"), List.of(amber, basalt)))),
+                    () -> 1,
+                    /* askedForEarlier= */ false),
                 new Domain(domain.name(), !domain.test()),
                 storage,
                 KeySettings.DEFAULT,

@@ -14,6 +14,7 @@ import io.countersign.service.internal.keys.KeyException;
 import io.countersign.service.internal.keys.KeyParts;
 import io.countersign.service.internal.keys.KeyServer;
 import io.countersign.service.internal.keys.KeySettings;
+import io.countersign.service.internal.keys.Roots;
 import io.countersign.service.internal.logon.LogonConfig;
 import io.countersign.service.internal.logon.LogonParts;
 import io.countersign.service.internal.ops.Call;
@@ -65,7 +66,7 @@ final class ServiceInputs {
     KeySettings settings = new KeySettings(100, Duration.ZERO, true, List.of(), false);
     KeyServer keys =
         KeyServer.open(
-            new byte[32],
+            new Roots(List.of(new byte[32]), () -> 1, /* askedForEarlier= */ false),
             new Domain("test", false),
             storage,
             settings,

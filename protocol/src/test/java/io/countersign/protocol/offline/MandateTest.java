@@ -44,7 +44,13 @@ class MandateTest {
     return Batch.of(
         List.of(
             new Batch.Entry(
-                name, purpose, a.alg(), a.size(), a.digest(), TestMandates.content(content))));
+                name,
+                purpose,
+                a.alg(),
+                a.size(),
+                a.digest(),
+                TestMandates.content(content),
+                null)));
   }
 
   private static void assertMisfit(Consumer<TestMandates.Draft> change, String check) {

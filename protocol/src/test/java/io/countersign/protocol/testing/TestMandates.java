@@ -31,13 +31,13 @@ public record TestMandates(TestRing made, Instant now) {
   public static Batch.Entry entry(String name) {
     Octets content = content(name);
     return new Batch.Entry(
-        name, "document", ALG, content.length(), content.sha256().hex(), Octets.EMPTY);
+        name, "document", ALG, content.length(), content.sha256().hex(), Octets.EMPTY, null);
   }
 
   /** Returns an entry that holds its document. */
   public static Batch.Entry enclosing(String name, Octets content) {
     return new Batch.Entry(
-        name, "document", ALG, content.length(), content.sha256().hex(), content);
+        name, "document", ALG, content.length(), content.sha256().hex(), content, null);
   }
 
   public static Use slot(Mandate mandate, int slot) {

@@ -47,10 +47,6 @@ public final class FairLimiter {
     }
   }
 
-  public FairLimiter(long most) {
-    this(most, claim -> true);
-  }
-
   /**
    * Creates a limiter with an extra condition for granting a slot.
    *

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class FairLimiterIT {
   private static final ActorTestKit KIT = ActorTestKit.create();
 
-  private final FairLimiter slots = new FairLimiter(1);
+  private final FairLimiter slots = new FairLimiter(1, claim -> true);
   private final TestProbe<RequestCommand> first = KIT.createTestProbe();
   private final TestProbe<RequestCommand> second = KIT.createTestProbe();
   private final TestProbe<RequestCommand> third = KIT.createTestProbe();
@@ -40,7 +40,7 @@ class FairLimiterIT {
 
   @Test
   void whoTakesOneAtOnceExceedsNoBoundAndOvertakesNobody() {
-    FairLimiter two = new FairLimiter(2);
+    FairLimiter two = new FairLimiter(2, claim -> true);
     two.takeIfFree(first.getRef(), claim(1));
     two.takeIfFree(second.getRef(), claim(2));
     two.want(second.getRef(), claim(2));
@@ -65,7 +65,7 @@ class FairLimiterIT {
 
   @Test
   void grantsNoMoreThanItsBoundTogether() {
-    FairLimiter octets = new FairLimiter(100);
+    FairLimiter octets = new FairLimiter(100, claim -> true);
     octets.want(first.getRef(), claim(60));
     octets.want(second.getRef(), claim(41));
     octets.want(third.getRef(), claim(1));
@@ -80,7 +80,7 @@ class FairLimiterIT {
 
   @Test
   void letsOneAloneWeighMoreThanTheBound() {
-    FairLimiter octets = new FairLimiter(100);
+    FairLimiter octets = new FairLimiter(100, claim -> true);
 
     octets.want(first.getRef(), claim(1000));
     octets.want(second.getRef(), claim(1));
@@ -114,7 +114,7 @@ class FairLimiterIT {
   /** A flooding requester does not starve the others. */
   @Test
   void takesTheRequesterWhoHasTheLeastAtWork() {
-    FairLimiter two = new FairLimiter(2);
+    FairLimiter two = new FairLimiter(2, claim -> true);
     two.want(first.getRef(), claim(1));
     two.want(second.getRef(), claim(1));
     TestProbe<RequestCommand> flood = KIT.createTestProbe();
@@ -146,7 +146,7 @@ class FairLimiterIT {
   /** A backlog delays only its own requester, and not their more urgent requests. */
   @Test
   void aBacklogHoldsBackOnlyTheSameRequestersLessUrgentRequests() {
-    FairLimiter attempts = new FairLimiter(1);
+    FairLimiter attempts = new FairLimiter(1, claim -> true);
     attempts.want(first.getRef(), claim(1));
     attempts.want(second.getRef(), claim(1));
     FairLimiter asking = new FairLimiter(100, claim -> !attempts.isBehind(claim, 1));

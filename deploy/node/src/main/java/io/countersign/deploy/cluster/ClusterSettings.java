@@ -146,7 +146,7 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
           configuration-compatibility-check.enforce-on-join = off
           # For each attempt to join, both sides would copy all of these and then discard them.
           configuration-compatibility-check.sensitive-config-paths.countersign = [
-            "akka.actor", "akka.http", "akka.io", "akka.persistence", "akka.remote", "akka.serialization"
+            "akka.actor", "akka.io", "akka.persistence", "akka.remote", "akka.serialization"
             "akka.stream", "akka.coordinated-shutdown", "countersign", "jdbc", "slick", "ssl-config"
           ]
           # Downing is slow, so heartbeats can be infrequent. At the default rate they are most

@@ -107,14 +107,6 @@ public record NodeConfig(CommonConfig common, Part part, Optional<Endpoint> apiB
     return common.role();
   }
 
-  /**
-   * Returns true for a device with a separate message server. Such a device is not a cluster
-   * member.
-   */
-  public boolean isBehindMessageServer() {
-    return common.isBehindMessageServer();
-  }
-
   /** The role-specific settings. */
   public sealed interface Part
       permits DevicePart,

@@ -73,11 +73,7 @@ final class ConfigPoller {
   }
 
   /** Applies new records. */
-  void read() {
-    read(true);
-  }
-
-  private void read(boolean fromNeighbours) {
+  void read(boolean fromNeighbours) {
     try {
       Optional<Ring.Next> received = fromNeighbours ? neighbours.next(ring) : Optional.empty();
       if (received.isPresent()) {

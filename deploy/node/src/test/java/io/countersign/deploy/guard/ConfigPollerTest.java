@@ -33,7 +33,8 @@ class ConfigPollerTest {
   }
 
   private void poll(RecordFolder own) {
-    new ConfigPoller(TestRing.COORDINATOR, own, ring, next -> logged.add(next.sequence())).read();
+    new ConfigPoller(TestRing.COORDINATOR, own, ring, next -> logged.add(next.sequence()))
+        .read(true);
   }
 
   @Test

@@ -88,7 +88,13 @@ class RepairTest {
             Stream.of(purposes)
                 .map(purpose ->
                     new Batch.Entry(
-                        "a", purpose, UnsignedRequests.RSA.label(), 1, FILE.sha256().hex(), FILE))
+                        "a",
+                        purpose,
+                        UnsignedRequests.RSA.label(),
+                        1,
+                        FILE.sha256().hex(),
+                        FILE,
+                        null))
                 .toList())
         .encode();
   }

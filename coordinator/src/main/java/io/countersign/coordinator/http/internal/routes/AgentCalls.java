@@ -70,14 +70,7 @@ final class AgentCalls {
                 CALLS_MAX / Math.max(1, setup.ring().record().agents().size())));
   }
 
-  /**
-   * @param most the call limit per agent and challenge
-   */
-  AgentCalls(HttpSetup setup, LongSupplier nanos, int most) {
-    this(setup, nanos, new CardUses(), () -> most);
-  }
-
-  private AgentCalls(HttpSetup setup, LongSupplier nanos, CardUses uses, IntSupplier most) {
+  AgentCalls(HttpSetup setup, LongSupplier nanos, CardUses uses, IntSupplier most) {
     this.uses = uses;
     this.setup = setup;
     this.nanos = nanos;

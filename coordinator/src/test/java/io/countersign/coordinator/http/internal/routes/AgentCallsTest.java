@@ -119,7 +119,7 @@ class AgentCallsTest {
   /** One agent's calls cannot use up the others' rate limit. */
   @Test
   void whoCallsTooOftenWaitsAlone() {
-    AgentCalls few = new AgentCalls(setup(Clock.systemUTC()), () -> nanos, 3);
+    AgentCalls few = new AgentCalls(setup(Clock.systemUTC()), () -> nanos, new CardUses(), () -> 3);
     Draft draft = new Draft();
     draft.challenge = few.challenge();
     for (int i = 0; i < 3; i++) {

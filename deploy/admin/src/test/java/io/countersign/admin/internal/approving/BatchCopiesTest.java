@@ -210,7 +210,8 @@ class BatchCopiesTest {
               UnsignedRequests.RSA.label(),
               text.length(),
               text.sha256().hex(),
-              text));
+              text,
+              null));
     }
     BatchSummary summary =
         BatchSummary.of(MADE.ring(), MAKE.of(Batch.PURPOSE, Batch.of(entries)), Map.of());
@@ -320,7 +321,8 @@ class BatchCopiesTest {
             UnsignedRequests.RSA.label(),
             size,
             TEXT.sha256().hex(),
-            Octets.EMPTY));
+            Octets.EMPTY,
+            null));
   }
 
   private static Mandate enclosing(String name, Octets bytes, @Nullable FileSubject subject) {

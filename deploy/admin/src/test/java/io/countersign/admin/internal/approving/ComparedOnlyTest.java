@@ -86,7 +86,8 @@ class ComparedOnlyTest {
                       MessageDigest.getInstance(algorithm.hashAlgorithm())
                           .digest(content.toByteArray()))
                   .hex(),
-              content));
+              content,
+              null));
     }
     Mandate batch =
         one.path("release").asBoolean()

@@ -62,7 +62,13 @@ class MandateSheetTest {
     Octets text = TestMandates.content("23. forged\u001b[2J");
     entries.add(
         new Batch.Entry(
-            "last", "document", entries.get(0).alg(), text.length(), text.sha256().hex(), text));
+            "last",
+            "document",
+            entries.get(0).alg(),
+            text.length(),
+            text.sha256().hex(),
+            text,
+            null));
     Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(entries));
 
     CopyComparison match = new CopyComparison(CopyComparison.Verdict.MATCHES, "raw", "", List.of());
@@ -89,7 +95,8 @@ class MandateSheetTest {
     List<Batch.Entry> entries =
         IntStream.range(0, 23)
             .mapToObj(i ->
-                new Batch.Entry("f" + i, "document", alg, text.length(), text.sha256().hex(), text))
+                new Batch.Entry(
+                    "f" + i, "document", alg, text.length(), text.sha256().hex(), text, null))
             .toList();
     Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(entries));
 
@@ -131,7 +138,8 @@ class MandateSheetTest {
               one.algorithm().label(),
               one.size(),
               one.digest().hex(),
-              content));
+              content,
+              null));
     }
     Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(entries));
 
@@ -159,7 +167,7 @@ class MandateSheetTest {
     BatchCopies.requireNoneNeeded(MAKE.batch("a"));
     for (long size : new long[] {-1, (1 << 20) + 1}) {
       Batch.Entry large =
-          new Batch.Entry("b", "document", small.alg(), size, small.digest(), Octets.EMPTY);
+          new Batch.Entry("b", "document", small.alg(), size, small.digest(), Octets.EMPTY, null);
       Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(List.of(small, large)));
       assertThatThrownBy(() -> BatchCopies.requireNoneNeeded(batch))
           .hasMessageContainingAll("entry 2, b,", "--document DIR");
@@ -219,7 +227,8 @@ class MandateSheetTest {
               TestMandates.entry("a").alg(),
               bytes.length(),
               bytes.sha256().hex(),
-              bytes);
+              bytes,
+              null);
       Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(List.of(entry)));
       assertThatThrownBy(() ->
               BatchCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
@@ -249,7 +258,8 @@ class MandateSheetTest {
     Batch.Entry plain = TestMandates.entry("a");
     Octets bytes = TestMandates.content("b");
     Batch.Entry other =
-        new Batch.Entry("README", "x509", plain.alg(), bytes.length(), bytes.sha256().hex(), bytes);
+        new Batch.Entry(
+            "README", "x509", plain.alg(), bytes.length(), bytes.sha256().hex(), bytes, null);
 
     assertThat(List.of(MAKE.batch("a"), MAKE.of(Batch.PURPOSE, Batch.of(List.of(plain, other)))))
         .map(batch ->

@@ -19,7 +19,8 @@ class SeenInBatchTest {
     TestRing made = TestRing.shared(2, 3);
     Batch.Entry a = TestMandates.entry("a");
     var text =
-        new Batch.Entry("a", "document", a.alg(), a.size(), a.digest(), TestMandates.content("a"));
+        new Batch.Entry(
+            "a", "document", a.alg(), a.size(), a.digest(), TestMandates.content("a"), null);
     Mandate batch =
         new TestMandates(made, Instant.parse("2026-11-21T12:00:00Z"))
             .of(Batch.PURPOSE, Batch.of(List.of(TestMandates.entry("only-its-digest"), text)));

@@ -258,7 +258,8 @@ class ConsoleIT {
               alg,
               bytes.length(),
               bytes.sha256().hex(),
-              bytes));
+              bytes,
+              null));
     }
     Mandate batch = new TestMandates(MADE, Instant.now()).of(Batch.PURPOSE, Batch.of(entries));
     assertThat(batch.content().length()).isGreaterThan(1_000_000);

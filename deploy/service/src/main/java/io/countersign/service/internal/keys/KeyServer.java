@@ -74,37 +74,13 @@ public final class KeyServer implements AutoCloseable {
   }
 
   /**
-   * Opens a domain's keys, and creates the token key in an empty store.
+   * Opens the keys under all versions of the root key, which it owns, and moves the store to the
+   * last. In an empty store it creates the token key.
    *
-   * @param root 32 bytes, which are copied; the caller wipes its array
    * @param enrolled tells if the ring's record enrols an engine, with its kind and fingerprint, in
    *     this domain; asked before each use of an engine that is not built in
    * @param audit called before each act; it returns once the entry is synced, or throws
    * @throws KeyException if the store belongs to another root key or domain
-   */
-  public static KeyServer open(
-      byte[] root,
-      Domain domain,
-      Storage storage,
-      KeySettings settings,
-      List<Engine> engines,
-      Predicate<Engine> enrolled,
-      Consumer<KeyEvent> audit,
-      Clock clock) {
-    return open(
-        new Roots(List.of(root), () -> 1, /* askedForEarlier= */ false),
-        domain,
-        storage,
-        settings,
-        engines,
-        enrolled,
-        audit,
-        clock);
-  }
-
-  /**
-   * Opens the keys under all versions of the root key, which it owns, and moves the store to the
-   * last.
    */
   public static KeyServer open(
       Roots roots,

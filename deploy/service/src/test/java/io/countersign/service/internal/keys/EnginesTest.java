@@ -33,7 +33,7 @@ class EnginesTest {
 
   private KeyServer open(int cacheSize, Engine... engines) {
     return KeyServer.open(
-        TestKeys.root(),
+        new Roots(List.of(TestKeys.root()), () -> 1, /* askedForEarlier= */ false),
         TestKeys.DOMAIN,
         storage,
         new KeySettings(cacheSize, Duration.ZERO, false, List.of(), false),

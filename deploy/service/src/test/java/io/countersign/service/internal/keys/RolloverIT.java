@@ -114,7 +114,7 @@ class RolloverIT {
 
   private KeyServer audited(Consumer<KeyEvent> audit) {
     return KeyServer.open(
-        TestKeys.root(),
+        new Roots(List.of(TestKeys.root()), () -> 1, /* askedForEarlier= */ false),
         TestKeys.DOMAIN,
         storage,
         TestKeys.SETTINGS,

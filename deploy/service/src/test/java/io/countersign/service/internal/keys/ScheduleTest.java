@@ -23,7 +23,7 @@ class ScheduleTest {
 
   private KeyServer on(int day, Consumer<KeyEvent> audit) {
     return KeyServer.open(
-        TestKeys.root(),
+        new Roots(List.of(TestKeys.root()), () -> 1, /* askedForEarlier= */ false),
         TestKeys.DOMAIN,
         storage,
         TestKeys.SETTINGS,

@@ -58,7 +58,7 @@ class SealedRowsTest {
         "another name, domain or root key",
         () ->
             KeyServer.open(
-                root,
+                new Roots(List.of(root), () -> 1, /* askedForEarlier= */ false),
                 domain,
                 storage,
                 TestKeys.SETTINGS,

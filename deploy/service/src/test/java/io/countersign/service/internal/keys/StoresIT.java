@@ -163,7 +163,7 @@ class StoresIT {
     try (Storage store = store(database, "test");
         KeyServer server =
             KeyServer.open(
-                TestKeys.root(),
+                new Roots(List.of(TestKeys.root()), () -> 1, /* askedForEarlier= */ false),
                 TestKeys.DOMAIN,
                 store,
                 TestKeys.SETTINGS,

@@ -31,7 +31,14 @@ public final class TestKeys {
 
   static KeyServer open(Storage storage, Clock clock, List<Engine> engines) {
     return KeyServer.open(
-        root(), DOMAIN, storage, SETTINGS, engines, engine -> true, event -> {}, clock);
+        new Roots(List.of(root()), () -> 1, /* askedForEarlier= */ false),
+        DOMAIN,
+        storage,
+        SETTINGS,
+        engines,
+        engine -> true,
+        event -> {},
+        clock);
   }
 
   /** Returns a cached, exportable and importable label whose mechanism is its type's name. */

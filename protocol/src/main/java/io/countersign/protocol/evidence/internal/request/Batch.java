@@ -41,11 +41,6 @@ public record Batch(int v, List<Entry> entries) implements Mandate.Terms {
       String digest,
       Octets content,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FileSubject subject) {
-    public Entry(
-        String name, String purpose, String alg, long size, String digest, Octets content) {
-      this(name, purpose, alg, size, digest, content, null);
-    }
-
     /** Returns the document, if it is in the list. */
     public Optional<Octets> enclosed() {
       return content.length() == 0 ? Optional.empty() : Optional.of(content);

@@ -126,7 +126,8 @@ class ComparisonDemandTest {
   private static Comparison ofBatchWith(long size) {
     Batch.Entry small = TestMandates.entry("small");
     var sized =
-        new Batch.Entry("app", "document", small.alg(), size, FILE.sha256().hex(), Octets.EMPTY);
+        new Batch.Entry(
+            "app", "document", small.alg(), size, FILE.sha256().hex(), Octets.EMPTY, null);
     Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(List.of(small, sized)));
     return Comparison.of(DIGESTS, batch.parent(), Optional.of(batch.content()));
   }

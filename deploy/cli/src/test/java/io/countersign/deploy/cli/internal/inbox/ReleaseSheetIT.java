@@ -242,7 +242,8 @@ class ReleaseSheetIT {
             draft.request().alg(),
             text.length(),
             hash(text),
-            TestMandates.content(text));
+            TestMandates.content(text),
+            null);
     draft.content = Batch.of(List.of(entry)).encode();
     lists.put(draft.request().digest(), draft.content);
     var release = (ReleaseBatches) select(offer(release("", draft)).get(0));
@@ -582,7 +583,8 @@ class ReleaseSheetIT {
                         draft.request().alg(),
                         text.length(),
                         hash(text),
-                        Octets.EMPTY)))
+                        Octets.EMPTY,
+                        null)))
             .encode();
     lists.put(draft.request().digest(), draft.content);
     return draft;
