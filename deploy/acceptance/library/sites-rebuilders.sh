@@ -1,8 +1,13 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # The variables are those of sites.sh.
 # Follows sign-what-was-rebuilt.md. Needs sites-start.sh, sites-acme.sh, and the key of administer/keys.md.
 
+# printed_request NUMBER: the id of that request of 'key rebuilders'.
+printed_request() {
+  grep -aoP 'request \K[0-9a-f]{64}' "$(output '--wait 1h' ada)" | awk -v wanted="$1" '!seen[$0]++ && ++n == wanted { print } END { exit n < wanted }'
+}
+
 rebuilders_at_sites() {
-  local host
+  local host number
   page_turn "$guides/sign-what-was-rebuilt.md"
   patiently 1 hidden fra 'sudo countersign node configure fra-approvers --builds /home'
   has_line 'unit cannot read' "$work/hidden.log" || fail "a hidden directory: $(cat "$work/hidden.log")"
@@ -10,11 +15,13 @@ rebuilders_at_sites() {
   follow 'node configure'
   for host in fra ams par; do send "$host" "$host.rebuilder" ada; done
   until_true 300 is_good_or_pause
-  begin '--wait 0' ada
-  values[REQUEST]=$(request_of '--wait 0')
-  finish '--wait 0' ada 4
-  follow 'countersign approve'
-  follow '--wait 5m'
+  begin '--wait 1h' ada
+  for number in 1 2 3; do
+    until_true 300 printed_request $number
+    values[REQUEST]=$(printed_request $number)
+    follow 'countersign approve'
+  done
+  finish '--wait 1h' ada
 
   follow printf
   follow backdoor

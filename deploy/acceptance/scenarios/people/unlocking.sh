@@ -5,7 +5,7 @@ yields() { [ "$(copy_yields amber)" = "$1" ] || fail "a copy of amber yields '$(
 cs key public nightly >nightly.pem
 says '[01]' 'are locked by approvers' on amber doctor --all
 says 1 'file, arming or request' cs key settings nightly --unlock never
-says 1 'nothing to unlock' cs key unlock swa
+says 0 'nothing to unlock' cs key unlock swa
 yields nightly
 
 id=$(ask key refresh swa)

@@ -1,8 +1,15 @@
 package io.countersign.admin.internal.approving.builds;
 
+import io.countersign.admin.internal.approving.unlock.Unlocking;
+import io.countersign.admin.internal.changes.ChangeResult;
+import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.admin.internal.changes.policy.ApproverChanges;
 import io.countersign.admin.internal.changes.policy.Names;
 import io.countersign.admin.internal.hosts.MachineOffer;
+import io.countersign.admin.internal.session.Session;
+import io.countersign.client.Outcome;
+import io.countersign.coordinator.internal.survival.Survival;
+import io.countersign.coordinator.internal.survival.SurvivalEvidence;
 import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.protocol.ceremony.internal.TrialRules;
 import io.countersign.protocol.evidence.AccessPolicy;
@@ -38,6 +45,55 @@ public record RebuilderChange(String key, List<Offered> offers, boolean keepPeop
       MachineOffer offer = MachineOffer.read(MachineOffer.Duty.REBUILDER, file, ring);
       return new Offered(offer.site(), offer.node(ring).name(), offer.cards());
     }
+  }
+
+  /**
+   * Makes the change. If only people can open the key's locks, that takes two records: they keep
+   * the key until they have unlocked it once for the machines' cards.
+   */
+  public ChangeResult apply(RingUpdater updater) throws IOException, InterruptedException {
+    if (!keepPeople && strandsLocks(updater.session())) {
+      updater.progress(
+          "people's cards lock key %s, so they approve three requests: to add the machines, to unlock the key for them, and to give it up. Repeat this command after each"
+              .formatted(key));
+      ChangeResult added =
+          updater.apply(
+              new RebuilderChange(key, offers, /* keepPeople= */ true, until)::of,
+              "key " + key + " has its machines, and still its people");
+      if (!added.isDone()) {
+        return added;
+      }
+      Outcome unlocked = unlockForMachines(updater);
+      if (unlocked != Outcome.DONE) {
+        return updater.run(() -> updater.endWith(unlocked));
+      }
+    }
+    return updater.apply(
+        this::of, "the machines of key " + key + " approve only what their site has built");
+  }
+
+  /** Waits for the people to unlock the key, and for its locks to include the machines. */
+  private Outcome unlockForMachines(RingUpdater updater) throws IOException, InterruptedException {
+    Session session = updater.session();
+    Outcome outcome =
+        strandsLocks(session)
+            ? new Unlocking(session, key).run(updater.note(), updater.timeout()).outcome()
+            : Outcome.DONE;
+    return outcome == Outcome.DONE && strandsLocks(session) ? Outcome.PENDING : outcome;
+  }
+
+  /** Returns true if the change would leave a lock of the key that nobody can open. */
+  private boolean strandsLocks(Session session) throws InterruptedException {
+    Ring ring = session.ring();
+    RingChange change = of(ring);
+    return ring.policy().custody().isLocked(key)
+        && !change.changesNothing()
+        && !Survival.stranded(
+                ring,
+                change.configuration(Instant.now()),
+                key,
+                SurvivalEvidence.of(session.api().status(), session.api().locks()))
+            .isEmpty();
   }
 
   /** Returns the change, without the parts that the ring already has. */

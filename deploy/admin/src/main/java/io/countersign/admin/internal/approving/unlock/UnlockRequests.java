@@ -29,6 +29,9 @@ import java.util.Optional;
 public final class UnlockRequests {
   private static final Duration VALIDITY = Duration.ofDays(1);
 
+  static final String NOTHING_TO_OPEN =
+      "key %s has unlock = request, no pending resharing and no lock for earlier cards, so there is nothing to unlock: the approvals of each request open its shares";
+
   private UnlockRequests() {}
 
   /** Returns the devices that are up, and whose share of a key is locked. */
@@ -71,8 +74,7 @@ public final class UnlockRequests {
     Ring ring = session.ring();
     Ring.KeySet key = session.key(name);
     String order = order(ring, name, locks);
-    String title =
-        "unlock-" + name + (order.isEmpty() ? "" : "-for-order-" + order.substring(0, 8));
+    String title = title(name, order);
     List<String> devices =
         OpenShares.toUnlock(
             locks, order.isEmpty() ? List.of() : session.api().custody().orders(), name);
@@ -90,6 +92,11 @@ public final class UnlockRequests {
     return Optional.of(
         submit(
             session, UnlockDocument.of(ring, key.name(), devices, order), title, VALIDITY, note));
+  }
+
+  /** Returns the name of a request, given the id of its resharing or an empty one. */
+  static String title(String key, String order) {
+    return "unlock-" + key + (order.isEmpty() ? "" : "-for-order-" + order.substring(0, 8));
   }
 
   /** Returns true for an {@link AdvanceUnlock} that does all that a new request would. */
@@ -150,25 +157,31 @@ public final class UnlockRequests {
     return wanted.containsAll(open.down());
   }
 
+  /** Returns true if a key opens only for single requests, and no change waits for it. */
+  static boolean hasNothingToOpen(Ring ring, String key, LocksView locks) {
+    Custody custody = ring.policy().custody();
+    return custody.unlock(key).equals(Custody.Storage.REQUEST)
+        && orders(ring, key).isEmpty()
+        && locks.shares().stream()
+            .noneMatch(share -> share.key().equals(key) && !share.problem().isEmpty())
+        && (!key.equals(RingRecord.SWA) || custody.leaving().isEmpty());
+  }
+
+  private static List<ReshareOrder> orders(Ring ring, String key) {
+    return ReshareOrder.pending(ring, Instant.now()).stream()
+        .filter(order -> key.equals(RingRecord.SWA) || order.name().equals(key))
+        .toList();
+  }
+
   /** Returns the id of the resharing that a key opens for. The admin key commits every order. */
   private static String order(Ring ring, String key, LocksView locks) {
     Custody custody = ring.policy().custody();
     if (!custody.unlock(key).equals(Custody.Storage.REQUEST)) {
       return "";
     }
-    boolean admin = key.equals(RingRecord.SWA);
-    List<ReshareOrder> orders =
-        ReshareOrder.pending(ring, Instant.now()).stream()
-            .filter(order -> admin || order.name().equals(key))
-            .toList();
-    boolean outdated =
-        locks.shares().stream()
-            .anyMatch(share -> share.key().equals(key) && !share.problem().isEmpty());
-    if (orders.isEmpty() && !outdated && (!admin || custody.leaving().isEmpty())) {
-      throw new AdminException(
-          Reason.LOCAL,
-          "key %s has unlock = request and no pending resharing, so there is nothing to unlock: the approvals of each request open its shares"
-              .formatted(key));
+    List<ReshareOrder> orders = orders(ring, key);
+    if (hasNothingToOpen(ring, key, locks)) {
+      throw new AdminException(Reason.LOCAL, NOTHING_TO_OPEN.formatted(key));
     }
     return orders.isEmpty() ? "" : orders.get(orders.size() - 1).id().hex();
   }

@@ -21,6 +21,8 @@ public final class Unlocking {
   private static final Duration LOCKING = Duration.ofSeconds(15);
   private static final Duration NEXT_REPORT = Duration.ofSeconds(2);
 
+  private static final Duration REPORT_OF_RENEWAL = Duration.ofSeconds(5);
+
   private final Session session;
   private final String key;
 
@@ -43,6 +45,14 @@ public final class Unlocking {
   /** Files a request, or finds the open one, and waits for the approvers. */
   public Result run(String note, Duration wait) throws IOException, InterruptedException {
     LocksView locks = awaitNone(LockState.LOCKING, LOCKING);
+    if (UnlockRequests.isStale(locks, key) && !hasOpenRequest()) {
+      // One may just have been approved, and devices report their new locks a moment later.
+      locks = awaitCurrent(REPORT_OF_RENEWAL);
+    }
+    if (UnlockRequests.hasNothingToOpen(session.ring(), key, locks)) {
+      session.listener().progress(UnlockRequests.NOTHING_TO_OPEN.formatted(key));
+      return new Result(Outcome.DONE, key, Optional.empty(), locks);
+    }
     Optional<RequestView> request = UnlockRequests.file(session, key, note, forSigning(locks));
     if (request.isPresent()) {
       return follow(request.get(), wait);
@@ -70,9 +80,24 @@ public final class Unlocking {
             : RequestOutcomes.sentence(
                 view, view.over() ? Outcome.REFUSED : Outcome.PENDING, view.name());
     session.listener().progress(sentence);
-    LocksView locks =
-        reply.isDone() ? awaitNone(LockState.LOCKED, NEXT_REPORT) : session.api().locks();
+    LocksView locks = reply.isDone() ? awaitRenewal() : session.api().locks();
     return new Result(reply.outcome(), key, Optional.of(request.id()), locks);
+  }
+
+  /** Waits briefly for the devices' next report, and for locks that follow a change of cards. */
+  private LocksView awaitRenewal() throws InterruptedException {
+    LocksView next = awaitNone(LockState.LOCKED, NEXT_REPORT);
+    return UnlockRequests.isStale(next, key) ? awaitCurrent(LOCKING) : next;
+  }
+
+  private LocksView awaitCurrent(Duration limit) throws InterruptedException {
+    return Deadline.after(limit)
+        .poll(POLL, session.api()::locks, locks -> !UnlockRequests.isStale(locks, key));
+  }
+
+  private boolean hasOpenRequest() throws InterruptedException {
+    return session.api().requests().stream()
+        .anyMatch(view -> !view.over() && view.name().equals(UnlockRequests.title(key, "")));
   }
 
   /** Waits briefly until none of the key's shares is in a state. */

@@ -53,10 +53,7 @@ public final class RebuildersCommand implements Callable<Integer> {
         offers.add(RebuilderChange.Offered.read(file, updater.ring()));
       }
       Instant until = CardEnrolment.until(Clock.systemUTC().instant(), CardEnrolment.VALIDITY);
-      return options.report(
-          updater.apply(
-              new RebuilderChange(key, offers, keepPeople, until)::of,
-              "the machines of key " + key + " approve only what their site has built"));
+      return options.report(new RebuilderChange(key, offers, keepPeople, until).apply(updater));
     }
   }
 }

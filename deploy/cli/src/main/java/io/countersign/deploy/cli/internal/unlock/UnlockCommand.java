@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
       "With unlock = arming, each device then keeps its share open until it stops or disarms. With"
           + " unlock = request, the shares open only for a pending resharing, or to renew a lock for changed cards. See docs/administer/keys.md#locked-shares.",
       "Example: countersign key unlock main",
-      "Exit codes: 0 no running device is locked; 1 local error; 2 coordinator unreachable; 3"
+      "Exit codes: 0 nothing is left to unlock; 1 local error; 2 coordinator unreachable; 3"
           + " refused; 4 waiting for approval; 5 cannot succeed at present."
     },
     mixinStandardHelpOptions = true)
