@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # sites.sh sets the variables.
+# shellcheck shell=bash disable=SC2034,SC2154 # sites.sh sets the variables.
 # console_at_sites follows approve/console.md on the ring of plain-ring.md. The key of administer/keys.md stands for packages there.
 # Needs Node, and chromium or $CHROMIUM.
 
@@ -34,6 +34,18 @@ enrol_at() {
 }
 consoles_are_up() { status | jq -e '[.parties[] | select(.role == "account").state] == ["up", "up", "up"]' || ! sleep 3; }
 
+no_lock_is_behind() { status | jq -e 'all(.findings[]; .cause != "lock-behind")' || ! sleep 3; }
+# locks_follow TEXT: two people approve the unlock requests that this command of Ada's has printed.
+locks_follow() {
+  local ids id
+  mapfile -t ids < <(grep -aoP 'must unlock it now: request \K[0-9a-f]{64}' "$(output "$1" ada)")
+  for id in "${ids[@]}"; do
+    values[REQUEST]=$id
+    follow 'countersign approve'
+  done
+  until_true 180 no_lock_is_behind
+}
+
 console_at_sites() {
   local guide=$root/deploy/docs/approve/console.md site count person
   local -A people=([fra]=uma [ams]=vic [par]=wen)
@@ -42,6 +54,7 @@ console_at_sites() {
   open_browser
   for site in fra ams par; do enrol_at $site "${people[$site]}"; done
   change 'member add'
+  locks_follow 'member add'
   count=$(count_until 'member add')
   [ "$count" -le 6 ] || fail "$count commands for three people"
   grep -q "It takes $count commands" "$guide" || fail "the page does not say that it takes $count commands"

@@ -531,7 +531,7 @@ tests:
 
   - interval: 1m
     input_series:
-      - series: countersign_finding{cluster="a", cause="lock-behind", state="advice", subject="main"}
+      - series: countersign_finding{cluster="a", cause="lock-problem", state="advice", subject="main"}
         values: _x30 1+0x70
       - series: countersign_finding{cluster="a", cause="expiry", state="advice", subject="expiry"}
         values: 1+0x100
@@ -541,7 +541,7 @@ tests:
       - expr: sum without (alertname, alertstate, severity) (ALERTS{alertname="CountersignAdvice", alertstate="firing"})
         eval_time: 50m
         exp_samples:
-          - {labels: '{cluster="a", cause="lock-behind", subject="main"}', value: 1}
+          - {labels: '{cluster="a", cause="lock-problem", subject="main"}', value: 1}
 
   - interval: 1m
     input_series:

@@ -283,7 +283,7 @@ class AssessmentIT {
     lock(Custody.Storage.REQUEST);
     DEVICES.forEach(one -> reports.lock(one, LockState.LOCKED, "for earlier cards", "ada", "bo"));
 
-    assertThat(commands(only("lock-behind", State.ADVICE))).containsExactly("key unlock main");
+    assertThat(commands(only("lock-behind", State.NEEDS_STEP))).containsExactly("key unlock main");
     assertThat(assessment().margins()).anyMatch(one -> one.needed().equals(List.of("ada", "bo")));
   }
 

@@ -251,9 +251,11 @@ public final class KeyFindings {
           new Finding(
               FindingCause.LOCK_BEHIND,
               subject,
-              State.ADVICE,
-              "are for earlier cards at %s, so new cards open nothing there, and the next loss of a card can lose the share"
-                  .formatted(Wording.list(earlier)),
+              State.NEEDS_STEP,
+              "are for earlier cards at %s, so the change of cards is unfinished: new cards open nothing there, and the next loss of a card can lose the share%s"
+                  .formatted(
+                      Wording.list(earlier),
+                      shares.stopsAny(List.of(key)) ? shares.effect(List.of(key)) : ""),
               UnlockCure.of(shares, key, earlier)));
     }
     return shares.holders(key, state -> !state.isBroken()).stream()

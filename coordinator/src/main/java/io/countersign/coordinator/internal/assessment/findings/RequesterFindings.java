@@ -156,7 +156,7 @@ public final class RequesterFindings {
             State.NEEDS_STEP,
             "cannot sign: too few of the cards that count for a requester are valid and fit the locks",
             others.stream()
-                .filter(one -> one.has(FindingCause.EXPIRY) || one.has(FindingCause.LOCK_BEHIND))
+                .filter(one -> one.has(FindingCause.EXPIRY))
                 .flatMap(one -> one.cure().stream())
                 .toList()));
   }

@@ -180,7 +180,9 @@ final class Examiner {
       case RESHARING_LOCKED, RESHARING_BLOCKED ->
           ReshareOrder.pending(ring, world.now()).stream().anyMatch(one -> one.name().equals(name));
       case RECORD_UNFINISHED -> !cast.checker().promised(ring.sequence() + 1).isEmpty();
-      case LOCK_BEHIND -> truth.ofAnyShare(truth::hasLockOfTooFewPeople);
+      case LOCK_BEHIND ->
+          truth.ofAnyShare(truth::hasLockOfTooFewPeople)
+              || devicesIn(finding, truth).anyMatch(truth::hasEarlierLock);
       case EXPIRY -> truth.hasExpiredCard();
       case BACKUP_DUE ->
           finding.subject().equals(RENEWAL)
