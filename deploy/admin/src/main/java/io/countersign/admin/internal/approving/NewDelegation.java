@@ -4,9 +4,14 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.changes.RingUpdater;
+import io.countersign.admin.internal.changes.policy.Names;
 import io.countersign.coordinator.internal.delegation.DelegationView;
+import io.countersign.deploy.review.internal.KeyNames;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
 import java.time.Instant;
 import java.util.List;
@@ -48,7 +53,7 @@ public record NewDelegation(
               .formatted(person.name(), Name.printable(name.get())));
     }
     DelegationCertificate terms = draft(person);
-    if (!listener.confirm(List.of(consequence(terms)))) {
+    if (!listener.confirm(consequences(terms, person.ring()))) {
       throw new AdminException(Reason.LOCAL, RingUpdater.NOT_CONFIRMED);
     }
     // Said first, because a failed call may still have installed the delegation.
@@ -70,6 +75,26 @@ public record NewDelegation(
 
   private static List<String> stripped(List<String> names) {
     return names.stream().map(String::strip).toList();
+  }
+
+  /** Returns what the delegates can do, and the locked keys for which they can do nothing. */
+  private static List<String> consequences(DelegationCertificate terms, Ring ring) {
+    if (!terms.kind().equals(DelegationCertificate.PLAIN)) {
+      return List.of(consequence(terms));
+    }
+    List<String> locked =
+        Names.activeKeys(ring).stream()
+            .filter(key ->
+                terms.keys().isEmpty() ? !key.equals(RingRecord.SWA) : terms.keys().contains(key))
+            .filter(key -> ring.policy().custody().unlock(key).equals(Custody.Storage.REQUEST))
+            .toList();
+    return List.of(
+        consequence(terms),
+        "A plain delegation unlocks nothing"
+            + (locked.isEmpty()
+                ? "."
+                : ", so it does not count for %s. For a locked key, delegate a held card, or add a person."
+                    .formatted(KeyNames.of(locked))));
   }
 
   private static String consequence(DelegationCertificate terms) {

@@ -75,7 +75,8 @@ public final class DelegateCommand implements Callable<Integer> {
 
   @Option(
       names = "--plain",
-      description = "Let one delegate sign with their own card, and attach the certificate.")
+      description =
+          "Let one delegate sign with their own card, and attach the certificate. It unlocks nothing.")
   private boolean plain;
 
   @Override
