@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.access.UnlockHint;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.evidence.internal.request.Batch;
@@ -72,8 +73,8 @@ public final class Admission {
         && ring.policy().custody().unlock(request.key()).equals(Custody.Storage.REQUEST)) {
       throw new EvidenceException(
           "unlock:grant",
-          "key %s has unlock = request, so each signature needs its approvers: use a batch, or unlock = arming"
-              .formatted(request.key()));
+          "key %s has unlock = request, so each signature needs its approvers: use a batch; %s"
+              .formatted(request.key(), UnlockHint.unattended(ring, request.key())));
     }
     if (UnlockDocument.isRequested(request)) {
       UnlockDocument document = UnlockDocument.read(request, content.orElse(null));

@@ -2,7 +2,10 @@ package io.countersign.coordinator.internal.request;
 
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.health.Health;
+import io.countersign.protocol.evidence.AgentKind;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.access.UnlockHint;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -119,10 +122,18 @@ public final class UnlockView {
             .add(device);
       }
     }
+    String key = stored.resolved().key().name();
+    boolean byMachines =
+        ring.policy().custody().unlock(key).equals(Custody.Storage.REQUEST)
+            && byKeepers.values().stream()
+                .flatMap(List::stream)
+                .flatMap(device -> view.approvals(device).keySet().stream())
+                .anyMatch(agent -> ring.policy().kind(agent) == AgentKind.MACHINE);
+    String cure = byMachines ? "; " + UnlockHint.unattended(ring, key) : "";
     return byKeepers.entrySet().stream()
         .map(lock ->
-            "the approvals so far do not unlock %s, where only the cards of %s fit the lock"
-                .formatted(String.join(", ", lock.getValue()), lock.getKey()))
+            "the approvals so far do not unlock %s, where only the cards of %s fit the lock%s"
+                .formatted(String.join(", ", lock.getValue()), lock.getKey(), cure))
         .toList();
   }
 

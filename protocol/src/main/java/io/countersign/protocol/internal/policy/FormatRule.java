@@ -37,7 +37,8 @@ final class FormatRule {
     if (kind == RequestKind.GRANT) {
       Breach.unless(
           !Comparison.isDemanded(limits, KeyType.of(key), /* enclosed= */ true),
-          "its approvers must compare each file, so it takes no grant");
+          "its approvers must compare each file, so it takes no grant: add a key with --unattended, or run 'countersign key limits %s --compare digests' ('optional' for minisign, and for OpenPGP with Ed25519)"
+              .formatted(key.name()));
     } else if (OwnRequests.isClaimed(request)) {
       OwnStatements.require(ring, key, limits.group(), request, content);
     } else if (kind.signsFiles()) {

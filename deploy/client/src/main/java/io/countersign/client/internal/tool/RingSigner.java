@@ -11,6 +11,8 @@ import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.limits.FileLimits;
+import io.countersign.protocol.evidence.internal.quorum.Comparison;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.internal.text.Printable;
@@ -21,6 +23,7 @@ import java.security.SignatureException;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -123,6 +126,7 @@ public final class RingSigner implements ToolSigner, AutoCloseable {
   public Octets sign(ToolKey key, Message message) throws SignatureException {
     try {
       message.content().flatMap(ApkSigning::describe).ifPresent(operator);
+      uncomparable(access.ring(), key.name(), message).ifPresent(operator);
       RequestReport report =
           new RequestReport(key.name(), message.algorithm(), message.digest(), operator);
       try {
@@ -137,6 +141,17 @@ public final class RingSigner implements ToolSigner, AutoCloseable {
       Thread.currentThread().interrupt();
       throw new SignatureException("the tool was interrupted while waiting for the signature", e);
     }
+  }
+
+  /** Warns if approvers must compare what a tool signs, which few tools write to a file. */
+  private static Optional<String> uncomparable(Ring ring, String key, Message message) {
+    boolean enclosed = message.content().isPresent();
+    return FileLimits.of(ring.policy().limits(key))
+        .filter(limits ->
+            Comparison.isDemanded(limits, KeyType.of(ring.key(key).orElseThrow()), enclosed))
+        .map(limits ->
+            "key %s counts only approvers who compare their own copy of the signed bytes. If they can have none, add a key with --unattended, or run 'countersign key limits %1$s --compare %s'"
+                .formatted(key, enclosed ? "digests" : "optional"));
   }
 
   private ToBeSigned toBeSigned(ToolKey key, Message message) {

@@ -1,6 +1,9 @@
 package io.countersign.protocol.evidence.internal.access;
 
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.limits.FileLimits;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,6 +26,19 @@ public final class UnlockHint {
                 "give the role " + role + " another holder, as 'countersign status' shows, then ")
             .orElse("")
         + of(arguments);
+  }
+
+  /** Returns the steps after which programs can sign with a key that needs people now. */
+  public static String unattended(Ring ring, String key) {
+    List<String> steps = new ArrayList<>();
+    if (ring.policy().custody().unlock(key).equals(Custody.Storage.REQUEST)) {
+      steps.add("settings " + key + " --unlock file");
+    }
+    FileLimits.of(ring.policy().limits(key))
+        .filter(limits -> limits.compare() == FileLimits.Compare.ALWAYS)
+        .ifPresent(limits -> steps.add("limits " + key + " --compare digests"));
+    return "for unattended use, add another key with --unattended, or run 'countersign key %s'"
+        .formatted(String.join("' and 'countersign key ", steps));
   }
 
   /** Returns a role that must get another holder before enough people can open a lock. */

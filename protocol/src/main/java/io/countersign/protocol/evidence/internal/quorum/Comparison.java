@@ -118,7 +118,7 @@ public record Comparison(String key, String document, Seen needed) {
     if (needed != Seen.NOTHING) {
       throw new EvidenceException(
           "content:limit",
-          "the approvers of key %s must check '%s' themselves: ask without the grant"
+          "the approvers of key %s must check '%s' themselves: ask without the grant, or run 'countersign key limits %1$s --compare digests' ('optional' where devices see only a hash)"
               .formatted(key, document));
     }
   }
