@@ -144,7 +144,7 @@ row_real() {
   new_cards ada bo cy
   cheapen ada bo cy
   new_ring people --unattended --people "$(printf '%s\n' "$work"/people/*.enrol | paste -sd,)"
-  approved key add ed --type ed25519 --unlock request --yes
+  approved key add ed --type ed25519 --as openpgp --yes
   finished key settings main --unlock request --yes
   approved key refresh main ed --yes
   approved "${pipeline[@]}" --key main,ed

@@ -29,7 +29,7 @@ make_ring() {
   cp "$COUNTERSIGN_HOME"/people/local/*.{card,pin} "$work/people"
   share_connection
   gpg --dearmor <keys/packages.asc >keys.gpg
-  approved key add plain "${key_options[@]}" --yes
+  approved key add plain "${key_options[@]}" --as any --unattended --yes
   must jose jwk gen -i '{"alg": "RS256", "kid": "trial"}' -o issuer.key
   must jose jwk pub --set -i issuer.key -o issuer.jwks
   approved member add-requester pipeline --key plain,packages --yes \

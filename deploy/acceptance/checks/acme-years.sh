@@ -64,7 +64,7 @@ client_of() { echo "$work/machines/$1/rings/local/client"; }
 
 # add_issuing_key KEY SUBJECT [OPTION...]: steps 1 and 2 of the setup.
 add_issuing_key() {
-  approved key add "$1" --type rsa --purpose x509,crl --unlock file
+  approved key add "$1" --type rsa --purpose x509,crl --unattended
   approved ca issue --key root --for-key "$1" --profile intermediate --subject "$2" -o "$1.pem" "${@:3}"
   approved key limits "$1" --acme server --permit dns:corp.test --permit "url:http://$publisher" --max-lifetime 90d --max-crl-validity 7d --no-ca
 }
@@ -88,7 +88,7 @@ make_ring() {
   cheapen ada bo
   must cs up --unattended --one-process --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 0 --people "$work/people/ada.enrol,$work/people/bo.enrol" --wait 600
   share_connection
-  approved key add root --type rsa --purpose x509,crl
+  approved key add root --type rsa --purpose x509,crl --unlock file
   approved ca init --key root --subject 'CN=Example Root' -o root.pem
 }
 set_up() {

@@ -120,7 +120,7 @@ keys = [
   { name = ed, purpose = document, type = ed25519, threshold = 2, quorum = 2, agents = [ agents-amber, agents-basalt, agents-cobalt ] }
 ]
 END
-must cs key add keys.conf --wait "$limit"
+must cs key add keys.conf --as any --unlock file --wait "$limit"
 must cs key public ed --as openpgp --user-id 'Nightly <nightly@example.org>' -o ed.asc
 must gpg --import ed.asc
 signs_as release@example.org

@@ -31,8 +31,8 @@ make_ring() {
   must cs up --unattended --one-process --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 0 --wait 600 \
     --people "$people/ada.enrol,$people/bo.enrol,$people/cy.enrol"
   share_connection
-  approved key add maven --as openpgp --compare always --unlock request --yes
-  approved key add code --as cms --compare always --yes
+  approved key add maven --as openpgp --yes
+  approved key add code --as cms --unlock file --yes
   soon 0 'key maven, unlock request; locked' cs status --all
   approved key public maven --as openpgp --user-id 'Example Releases' -o maven.asc
   approved ca csr --key code --subject 'CN=Example Releases' -o code.csr

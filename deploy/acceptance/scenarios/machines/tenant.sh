@@ -29,7 +29,7 @@ relay=$!
 must cs ring join keys.plan --seat amber --table "$table" --accept-roster
 wait $! || fail "$(cat seat.log)"
 wait $relay || fail "$(cat table.log)"
-says 0 'added keys: ferry' cs key add table/ceremonies/local-*/transcript
+says 0 'added keys: ferry' cs key add table/ceremonies/local-*/transcript --as any --unlock file
 cs key public ferry >ferry.pem
 
 words=$(cs node new shop --role requester --home shop 2>said)

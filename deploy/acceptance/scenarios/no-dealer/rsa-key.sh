@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # The ring gains an RSA key, although its admin key has no size to give it.
-approved key add legacy --type rsa
+approved key add legacy --type rsa --as raw --compare digests
 says 0 'legacy .* RSA-3072 ' cs status
 cs key public legacy >legacy.pem
 file=$(document)

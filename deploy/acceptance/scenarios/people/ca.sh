@@ -13,7 +13,7 @@ for device in amber basalt cobalt; do
 done
 for pid in "${joined[@]}"; do wait "$pid" || fail "the ceremony: $(tail ./*.log)"; done
 transcript=$(echo table/ceremonies/team-*/transcript)
-approved key add "$transcript" --unlock request
+approved key add "$transcript"
 locks ca 'request; locked (2 of ada, bo, cy, dee): amber, basalt, cobalt'
 # Whichever byte of a transcript is changed, it is found.
 sample=(500)

@@ -11,7 +11,7 @@ cat >keys.conf <<END
 version = 2, ring = local, lead = amber
 keys = [ { name = nightly, purpose = document, type = ed25519, threshold = 2, quorum = 2, agents = [ pia, ravi ] } ]
 END
-must cs key add keys.conf --wait "$limit"
+must cs key add keys.conf --as any --unlock file --wait "$limit"
 
 adopt=(key openpgp adopt nightly)
 says 1 'no signing subkey' cs "${adopt[@]}" old.gpg -o key.asc

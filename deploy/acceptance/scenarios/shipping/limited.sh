@@ -9,7 +9,8 @@ cat >keys.conf <<END
 version = 2, ring = local, lead = amber
 keys = [ { name = strict, purpose = document, type = ed25519, threshold = 2, quorum = 2, agents = [ pia, ravi ] } ]
 END
-must cs key add keys.conf --as openpgp --compare always --wait "$limit"
+says 1 'no spare card' cs key add keys.conf --as openpgp
+must cs key add keys.conf --as openpgp --unlock file --wait "$limit"
 says 3 "'app.tar' is asked for as sshsig, and the key signs only as openpgp" cs sign dist/*.tar --key strict --as sshsig -o refused/ --wait 0
 says 3 'takes no grant' cs request grant --key strict --count 1 --valid-for 1h --wait 0
 

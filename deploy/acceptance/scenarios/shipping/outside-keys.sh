@@ -23,7 +23,7 @@ keys = [
   { name = plain, purpose = document, type = ed25519, threshold = 2, quorum = 2, agents = [ agents-amber, agents-basalt, agents-cobalt ] }
 ]
 END
-must cs key add keys.conf --wait "$limit"
+must cs key add keys.conf --as any --unlock file --wait "$limit"
 approved key public master --as openpgp --user-id 'Master <master@example.org>' -o master.asc
 approved key public granted --as openpgp --user-id 'Granted <granted@example.org>' -o granted.asc
 must cs key public plain --as openpgp --user-id plain@example.org -o plain.asc --wait "$limit"

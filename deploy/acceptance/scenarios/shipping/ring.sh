@@ -15,7 +15,7 @@ keys = [
   { name = ed, purpose = document, type = ed25519, $machines }
 ]
 END
-must cs key add keys.conf --wait "$limit"
+must cs key add keys.conf --as any --unlock file --wait "$limit"
 share_connection
 finished key settings release --unlock request --yes
 

@@ -35,7 +35,7 @@ cat >keys.conf <<END
 version = 2, ring = local, lead = amber
 keys = [ { name = copied, purpose = document, bits = 2048, threshold = 2, quorum = 2, agents = [ pia, ravi ], import = "$PWD/copied.key" } ]
 END
-must cs key add keys.conf --wait "$limit"
+must cs key add keys.conf --as any --unlock file --wait "$limit"
 soon 6 'key copied .*THE KEY EXISTS OUTSIDE THE RING' at pia request list --signature outside.sig
 has said 'the key was imported'
 says 12 '"answer" *: *"unknown"' cs request list --signature outside.sig --format json

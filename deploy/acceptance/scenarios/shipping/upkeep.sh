@@ -27,7 +27,7 @@ cat >keys.conf <<END
 version = 2, ring = local, lead = amber
 keys = [ { name = weekly, purpose = document, type = ed25519, threshold = 2, quorum = 2, agents = [ pia, ravi ] } ]
 END
-must cs key add keys.conf --wait "$limit"
+must cs key add keys.conf --as any --unlock file --wait "$limit"
 change bind release-expiring.asc weekly --expires 2080-01-01 -o bound.asc
 says 0 '^sub:-:.*:3471292800:.*:s:' shown bound.asc
 inspected 'Expiration time: 2080-01-01' bound.asc

@@ -7,6 +7,7 @@ import io.countersign.admin.internal.changes.ChangeSettings;
 import io.countersign.admin.internal.changes.KeyDealing;
 import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.admin.internal.changes.key.KeyAddition;
+import io.countersign.admin.internal.changes.key.KeyChoices;
 import io.countersign.admin.internal.changes.policy.LimitChange;
 import io.countersign.admin.internal.hosts.RingHome;
 import io.countersign.client.ca.CaOperation;
@@ -91,7 +92,7 @@ tls-port = 5443
       for (String key : List.of(ROOT, KEY)) {
         if (updater.ring().key(key).isEmpty()) {
           ChangeResult added =
-              new KeyAddition(Optional.empty())
+              new KeyAddition(KeyChoices.UNATTENDED)
                   .add(
                       KeyDealing.of(
                           updater,

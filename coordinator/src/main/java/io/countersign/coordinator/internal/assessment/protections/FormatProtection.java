@@ -4,10 +4,12 @@ import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.coordinator.internal.assessment.Wording;
 import io.countersign.coordinator.internal.assessment.cures.Cures;
+import io.countersign.coordinator.internal.assessment.facts.DefaultLock;
 import io.countersign.coordinator.internal.assessment.facts.Facts;
 import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
 import io.countersign.coordinator.internal.assessment.protections.Protection.Kind;
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.key.KeyType;
@@ -239,9 +241,14 @@ final class FormatProtection {
             .orElseThrow();
     newKeys.add(name);
     String type = RecommendedRing.keyTypes(group).get(0).label();
-    newKeySteps.add(
-        Step.run("key", "add", name, "--type", type, "--as", group.label(), "--compare", COMPARE)
-            .administered());
+    List<String> arguments =
+        new ArrayList<>(List.of(name, "--type", type, "--as", group.label(), "--compare", COMPARE));
+    // The key gets the admin key's approvers, and 'key add' asks if they cannot lock it safely.
+    List<DefaultLock.Cards> cards = DefaultLock.cards(ring.configuration(), ring.swa().record());
+    if (!DefaultLock.allows(cards) && cards.stream().anyMatch(at -> at.people() > 0)) {
+      arguments.addAll(List.of("--unlock", Custody.Storage.FILE));
+    }
+    newKeySteps.add(Cures.run("key add", arguments).administered());
     return name;
   }
 

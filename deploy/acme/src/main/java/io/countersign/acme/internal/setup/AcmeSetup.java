@@ -14,7 +14,6 @@ import io.countersign.admin.internal.changes.policy.CardEnrolment;
 import io.countersign.admin.internal.hosts.MachineOffer;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.protocol.evidence.AccessPolicy;
-import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
@@ -60,18 +59,17 @@ public record AcmeSetup(
             ? Optional.empty()
             : Optional.of(KeyDealing.of(updater, home, missing, table));
     RingChange keys = RingChange.of(updater.ring());
-    if (dealing.isPresent()
-        && KeyDealing.addTo(keys, dealing.get().deal(transcript -> {}), updater.session())
-            .contains(CaCertificates.ROOT)) {
-      keys.custody(custody ->
-          custody.unlock(RingRecord.SWA).equals(Custody.Storage.REQUEST)
-              ? custody.withUnlock(CaCertificates.ROOT, Custody.Storage.REQUEST)
-              : custody);
-    }
+    List<String> losses =
+        dealing.isPresent()
+            ? KeyAddition.addLocking(
+                keys, dealing.get().deal(transcript -> {}), CaCertificates.ROOT, updater.session())
+            : List.of();
     updater.whenActive(() -> finish(updater, welcome));
     ChangeResult result =
         updater.apply(
-            ring -> change.addTo(keys, ring), "key acme has its limits, validators and servers");
+            ring -> change.addTo(keys, ring),
+            losses,
+            "key acme has its limits, validators and servers");
     return dealing.isPresent() ? dealing.get().endWith(result) : result;
   }
 

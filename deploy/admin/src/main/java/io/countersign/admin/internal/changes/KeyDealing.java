@@ -115,7 +115,7 @@ public final class KeyDealing {
   public static KeyDealing of(
       RingUpdater updater, Path home, Path file, Endpoint listen, Consumer<String> stages)
       throws IOException {
-    return ofFile(updater, home, file, Optional.of(listen), stages);
+    return ofFile(updater, home, file, Optional.of(listen), stages, List.of());
   }
 
   /** Prepares a key from its secret file. Once it is dealt, a repeated command needs no file. */
@@ -155,15 +155,16 @@ public final class KeyDealing {
     String text = NewKey.describe(keys, updater.ring());
     Path file = description(updater, keys.get(0));
     PrivateFiles.replace(file, text);
-    KeyDealing dealing = ofFile(updater, home, file, listen, line -> {});
-    if (!dealing.isRepeated()) {
-      keys.forEach(key -> updater.progress(key.announcement()));
-    }
-    return dealing;
+    return ofFile(updater, home, file, listen, line -> {}, keys);
   }
 
   private static KeyDealing ofFile(
-      RingUpdater updater, Path home, Path file, Optional<Endpoint> listen, Consumer<String> stages)
+      RingUpdater updater,
+      Path home,
+      Path file,
+      Optional<Endpoint> listen,
+      Consumer<String> stages,
+      List<NewKey> announced)
       throws IOException {
     Clock clock = Clock.systemUTC();
     return new KeyDealing(
@@ -173,13 +174,24 @@ public final class KeyDealing {
             new KeyTable(
                 home, updater.ring(), listen.orElse(Table.EVERYWHERE), clock, updater::progress),
             listen.isPresent(),
-            file),
+            file,
+            announced),
         DealtKeys.of(file, updater.session().keys().records()));
   }
 
   /** Returns true if an earlier run has dealt the keys. */
-  boolean isRepeated() throws IOException {
+  public boolean isRepeated() throws IOException {
     return before.transcript().read().isPresent() || added().isPresent();
+  }
+
+  /** Returns the plan of the ceremony that would deal the keys now. */
+  public Plan plan() throws IOException {
+    return ceremony.plan();
+  }
+
+  /** Returns true if the ring has all the keys of a ceremony. */
+  public static boolean isAdded(Outcome made, Ring ring) {
+    return made.further().stream().allMatch(key -> DealtKeys.isIn(ring, key.record()));
   }
 
   /** Returns the names of the keys, if an earlier run has added them all. */
@@ -344,7 +356,12 @@ public final class KeyDealing {
   }
 
   private record OfFile(
-      RingUpdater updater, FurtherKeys further, KeyTable table, boolean mayWait, Path file)
+      RingUpdater updater,
+      FurtherKeys further,
+      KeyTable table,
+      boolean mayWait,
+      Path file,
+      List<NewKey> announced)
       implements Ceremony {
     @Override
     public Ring ring() {
@@ -369,6 +386,7 @@ public final class KeyDealing {
     @Override
     public Path run() throws IOException, InterruptedException {
       Plan plan = checked(plan(), updater);
+      announced.forEach(key -> progress(key.announcement()));
       if (!KeyType.of(ring().swa().record()).hasDealer()) {
         plan.keys().stream()
             .filter(key -> KeyType.ofBits(key.bits()).hasDealer())

@@ -348,7 +348,7 @@ public final class MinisignFormat implements SignatureFormat, RebuiltInput {
   private static byte[] raw(PublicKey key) {
     if (!Ed25519Keys.isEd25519(key)) {
       throw new FormatException(
-          "minisign needs an Ed25519 key: make one with 'countersign key add NAME --type ed25519'");
+          "minisign needs an Ed25519 key: make one with 'countersign key add NAME --type ed25519 --as minisign'");
     }
     return Ed25519Keys.raw(key);
   }

@@ -36,12 +36,12 @@ public record Adoption(OpenPgpCertificate certificate, SigningKey subkey) {
     }
     if (only.find(subkey.publicKey()).stream().anyMatch(OpenPgpCertificate.Key::isPrimary)) {
       throw new FormatException(
-          "key %s is this primary key itself: make a subkey with 'countersign key add'"
+          "key %s is this primary key itself: make a subkey with 'countersign key add NAME --as openpgp'"
               .formatted(subkey.name()));
     }
     if (subkey.created().isBefore(only.primary().created())) {
       throw new FormatException(
-          "key %s is older than the primary key, so it cannot be its subkey: make a new one with 'countersign key add'"
+          "key %s is older than the primary key, so it cannot be its subkey: make a new one with 'countersign key add NAME --as openpgp'"
               .formatted(subkey.name()));
     }
     return new Adoption(only, subkey);

@@ -76,7 +76,7 @@ public final class KeySignature {
       PublicKeyPacket primary, SigningKey subkey, SignatureAlgorithm algorithm) throws IOException {
     if (subkey.created().isBefore(primary.getTime().toInstant())) {
       throw new FormatException(
-          "key %s is older than the primary key, so it cannot be its subkey: make a new one with 'countersign key add'"
+          "key %s is older than the primary key, so it cannot be its subkey: make a new one with 'countersign key add NAME --as openpgp'"
               .formatted(subkey.name()));
     }
     PublicKeyPacket own = OpenPgpKey.of(subkey).packet();

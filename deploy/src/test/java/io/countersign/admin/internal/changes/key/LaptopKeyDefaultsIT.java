@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.countersign.coordinator.internal.assessment.LaptopRecords;
 import io.countersign.protocol.ceremony.internal.Laptop;
 import io.countersign.protocol.evidence.AccessPolicy;
-import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
@@ -37,14 +36,11 @@ class LaptopKeyDefaultsIT {
   }
 
   @Test
-  void theKeyIsLockedAndEachLaptopThatMayMeetCanRequestIt() {
+  void eachLaptopThatMayMeetCanRequestTheKey() {
     Ring before = records.change(records.founded(), "before", LaptopKeyDefaultsIT::withoutRights);
-    assertThat(before.policy().custody().storage(KEY).unlock())
-        .isNotEqualTo(Custody.Storage.REQUEST);
 
     AccessPolicy policy = records.change(before, "after", LaptopKeyDefaultsIT::defaults).policy();
 
-    assertThat(policy.custody().storage(KEY).unlock()).isEqualTo(Custody.Storage.REQUEST);
     assertThat(policy.key(KEY).orElseThrow().selfApproval()).isTrue();
     assertThat(LaptopRecords.LAPTOPS)
         .filteredOn(laptop ->

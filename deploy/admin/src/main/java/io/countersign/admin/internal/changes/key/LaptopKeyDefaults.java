@@ -2,7 +2,6 @@ package io.countersign.admin.internal.changes.key;
 
 import io.countersign.protocol.ceremony.internal.Laptop;
 import io.countersign.protocol.evidence.AccessPolicy;
-import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import java.util.List;
@@ -11,21 +10,20 @@ import java.util.stream.Stream;
 
 /**
  * Gives a key that is added to a ring of laptops the settings of the ring's first keys. Otherwise
- * its shares would lie unlocked on laptops, and not every majority of the holders could sign.
+ * not every majority of the holders could sign.
  */
 public final class LaptopKeyDefaults {
   private LaptopKeyDefaults() {}
 
   /**
-   * Locks the key, lets every laptop request it, and counts the requesting holder's approval. It
-   * changes nothing in any other kind of ring.
+   * Lets every laptop request the key, and counts the requesting holder's approval. It changes
+   * nothing in any other kind of ring.
    */
   public static void applyTo(RingChange change, Ring ring, String key) {
     List<Laptop> laptops = Laptop.in(ring);
     if (laptops.isEmpty()) {
       return;
     }
-    change.custody(custody -> custody.withUnlock(key, Custody.Storage.REQUEST));
     change.policy(policy ->
         policy.with(
             new AccessPolicy.Key(

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.changes.member;
 import io.countersign.admin.internal.changes.ChangeResult;
 import io.countersign.admin.internal.changes.KeyDealing;
 import io.countersign.admin.internal.changes.RingUpdater;
+import io.countersign.admin.internal.changes.key.KeyAddition;
 import io.countersign.admin.internal.changes.party.JoinRequest;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.evidence.Purposes;
@@ -89,7 +90,9 @@ final class ServiceJoin {
 
   /** Completes a change that adds the services' party entries. */
   RingChange addTo(RingChange change, Ring ring) {
-    dealt.ifPresent(made -> KeyDealing.addTo(change, made, updater.session()));
+    dealt.ifPresent(made ->
+        KeyAddition.addLocking(change, made, settings.domain(ring).unwrapKey(), updater.session())
+            .forEach(updater::progress));
     services.forEach(one -> settings.addTo(change, ring, one.name(), isGuarded(one)));
     return change;
   }

@@ -91,7 +91,7 @@ public record ServiceSettings(String domain, boolean test, String unwrapKey, Lis
     if (ring.key(key).filter(one -> !one.deleted() && one.record().unwraps()).isEmpty()) {
       throw new AdminException(
           Reason.REFUSED,
-          "the ring has no key %s of purpose unwrap: add it with 'countersign key add', or name another with --unwrap-key"
+          "the ring has no key %s of purpose unwrap: add it with 'countersign key add %1$s --purpose unwrap', or name another with --unwrap-key"
               .formatted(key));
     }
   }

@@ -5,7 +5,7 @@ import io.countersign.admin.internal.changes.KeyDealing;
 import io.countersign.admin.internal.changes.NewKey;
 import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.admin.internal.changes.key.KeyAddition;
-import io.countersign.admin.internal.changes.policy.LimitChange;
+import io.countersign.admin.internal.changes.key.KeyChoices;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.ceremony.FurtherKeys;
 import io.countersign.deploy.ceremony.PlanFile;
@@ -23,7 +23,6 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.internal.key.KeyType;
-import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.internal.record.RingSites;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,9 +45,10 @@ import picocli.CommandLine.Parameters;
       "The devices receive their shares in a ceremony while they run. The admin key (swa)"
           + " then signs a configuration record that lists the new keys. See"
           + " docs/administer/keys.md.",
+      "Where people approve, a key needs --as or --purpose; '--as any' lets it sign any bytes. They must compare each file, and their cards lock its shares, unless you give --unattended.",
       "For devices on other machines, it prints the command that each host runs, and waits for them.",
-      "Example: countersign key add release --type ed25519",
-      "Example: countersign key add keys.conf",
+      "Example: countersign key add release --type ed25519 --as openpgp",
+      "Example: countersign key add keys.conf --as cms",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
@@ -59,7 +59,7 @@ final class AddKeyCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "FILE",
       description =
-          "A description of the keys, or the transcript of a finished ceremony. The key's name with --type, --purpose, --as or --import, or on a machine without nodes.")
+          "A description of the keys, or the transcript of a finished ceremony. The key's name with --as, --purpose, --type or --import, or on a machine without nodes.")
   private Path file = Path.of("");
 
   @Option(
@@ -103,6 +103,12 @@ final class AddKeyCommand implements Callable<Integer> {
       description = "A rule as for 'key limits', such as namespace:git. Repeat it for several.")
   private List<String> permit = new ArrayList<>();
 
+  @Option(
+      names = "--unattended",
+      description =
+          "Make a key for grants, machines, JCA, PKCS#11 or ACME: it gets --unlock file and --compare digests. --compare optional implies it.")
+  private boolean unattended;
+
   @Mixin private FileLimitOptions files = new FileLimitOptions();
   @Mixin private UnlockOption unlock = new UnlockOption();
   @Mixin private ListenOption listen = new ListenOption();
@@ -116,7 +122,9 @@ final class AddKeyCommand implements Callable<Integer> {
     if (purpose.isPresent()
         || type.isPresent()
         || imported.isPresent()
-        || (!limits().isEmpty() && !Files.isRegularFile(file) && Name.isValid(file.toString()))) {
+        || (choices().describeUse()
+            && !Files.isRegularFile(file)
+            && Name.isValid(file.toString()))) {
       return options.report(addOne());
     }
     if (Files.notExists(file) && Name.isValid(file.toString())) {
@@ -126,7 +134,7 @@ final class AddKeyCommand implements Callable<Integer> {
       }
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "%s does not exist: name a file that describes keys, or add a key of that name with 'countersign key add %s --type rsa'"
+          "%s does not exist: name a file that describes keys, or add a key of that name with 'countersign key add %s' and --as, --purpose or --type"
               .formatted(file, file));
     }
     Clock clock = Clock.systemUTC();
@@ -134,9 +142,10 @@ final class AddKeyCommand implements Callable<Integer> {
       Session session = updater.session();
       FurtherKeys further = new FurtherKeys(options.home(), session.ring(), Console::say, clock);
       if (output.isPresent()) {
-        if (!limits().isEmpty()) {
+        if (choices().describeUse()) {
           throw new CommandFailure(
-              ExitCode.LOCAL, "a plan holds no limits: give them with the transcript");
+              ExitCode.LOCAL,
+              "a plan holds no settings: give --as, --compare, --permit and --unattended with the transcript");
         }
         Plan plan = KeyDealing.checked(further.plan(file), updater);
         PlanOutput.write(plan, output.get(), file, RingSites.names(session.ring()));
@@ -151,11 +160,10 @@ final class AddKeyCommand implements Callable<Integer> {
       }
       if (PlanFile.isOfOneCeremony(file)) {
         return options.report(
-            new KeyAddition(unlock.mode(), limits())
-                .add(KeyDealing.ofTranscript(file, updater), updater));
+            new KeyAddition(choices()).add(KeyDealing.ofTranscript(file, updater), updater));
       }
       return options.report(
-          new KeyAddition(unlock.mode(), limits())
+          new KeyAddition(choices())
               .add(
                   KeyDealing.of(updater, options.home(), file, listen.address(), Console::say),
                   updater,
@@ -173,8 +181,6 @@ final class AddKeyCommand implements Callable<Integer> {
               + " docs/administer/keys.md");
     }
     try (RingUpdater updater = admin.open(options)) {
-      // Unfit limits are refused before any share is dealt.
-      var _ = limits().changed(updater.ring(), file.toString(), purposes);
       NewKey key = new NewKey(file.toString(), wanted, purposes, List.of());
       KeyDealing dealing =
           imported.isPresent()
@@ -187,26 +193,21 @@ final class AddKeyCommand implements Callable<Integer> {
                   passphrase,
                   listen.address())
               : KeyDealing.of(updater, options.home(), List.of(key), listen.address());
-      return new KeyAddition(unlock.mode(), limits()).add(dealing, updater, this::dealt);
+      return new KeyAddition(choices()).add(dealing, updater, this::dealt);
     }
   }
 
-  private LimitChange limits() {
-    return LimitChange.of(permit, List.of(), files.typed(), List.of());
+  private KeyChoices choices() {
+    return new KeyChoices(unlock.mode(), permit, files.typed(), unattended);
   }
 
   private void dealt(Path transcript) {
     List<String> words =
         new ArrayList<>(List.of("countersign", "key", "add", transcript.toString()));
-    files
-        .typed()
-        .forEach((bound, value) ->
-            words.addAll(List.of(bound == Bound.FORMAT ? "--as" : "--compare", value)));
-    permit.forEach(rule -> words.addAll(List.of("--permit", rule)));
+    words.addAll(choices().options());
     Console.say(
         "the devices have their shares. If this command stops before the keys are added, resume"
             + " with "
-            + Shell.line(words.toArray(String[]::new))
-            + unlock.mode().map(mode -> " --unlock " + mode).orElse(""));
+            + Shell.line(words.toArray(String[]::new)));
   }
 }

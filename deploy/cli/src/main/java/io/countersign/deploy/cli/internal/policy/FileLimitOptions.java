@@ -19,7 +19,7 @@ public final class FileLimitOptions {
       names = "--compare",
       paramLabel = "WHEN",
       description =
-          "When such a key counts only approvers who compared their own copy: always, digests (the default: if devices see only a hash) or optional.")
+          "When such a key counts only approvers who compared their own copy: always (the default of 'key add' where people approve), digests (if devices see only a hash; otherwise the default) or optional.")
   private Optional<String> compare = Optional.empty();
 
   /** Returns the given options as they were typed. */
