@@ -1,15 +1,11 @@
 package io.countersign.coordinator.internal.assessment.facts;
 
-import io.countersign.protocol.ceremony.internal.ChosenVersion;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.internal.key.KeyType;
-import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The settings of the recommended ring, which has all the protections that {@code ring protections}
@@ -19,8 +15,6 @@ import java.util.Map;
  * their backups in append-only stores, and its CI requester asks only for one repository's tags.
  */
 public final class RecommendedRing {
-  public static final ChosenVersion VERSION = ChosenVersion.LATEST;
-
   /** The type of the admin key, which no dealer ever knows. */
   public static final KeyType ADMIN_TYPE = KeyType.ED25519;
 
@@ -64,16 +58,5 @@ public final class RecommendedRing {
       case MINISIGN -> List.of(KeyType.ED25519);
       case OPENPGP, SSHSIG, DSSE, JWS -> List.of(KeyType.ED25519, KeyType.RSA);
     };
-  }
-
-  /** Returns the limits of a group's key. */
-  public static AccessPolicy.Limits limits(FormatGroup group) {
-    return new AccessPolicy.Limits(
-        keyName(group),
-        List.of(),
-        List.of(),
-        Map.of(
-            Bound.FORMAT.label(), Bound.FORMAT.parse(group.label()),
-            Bound.COMPARE.label(), Bound.COMPARE.parse(COMPARE.label())));
   }
 }

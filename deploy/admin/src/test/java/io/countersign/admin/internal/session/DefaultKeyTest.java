@@ -2,17 +2,18 @@ package io.countersign.admin.internal.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.testing.FurtherKey;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class DefaultKeyTest {
@@ -23,7 +24,11 @@ class DefaultKeyTest {
 
   private void limit(String key, FormatGroup group) {
     AccessPolicy.Limits limits =
-        new AccessPolicy.Limits(key, List.of(), List.of(), RecommendedRing.limits(group).bounds());
+        new AccessPolicy.Limits(
+            key,
+            List.of(),
+            List.of(),
+            Map.of(Bound.FORMAT.label(), Bound.FORMAT.parse(group.label())));
     people.take(ring, RingChange.of(ring).policy(policy -> policy.with(limits)));
   }
 

@@ -21,9 +21,6 @@ public final class Versions {
    */
   public static final int RECORDS = 6;
 
-  /** The version to which a ring is upgraded by default. Release 0.5.0 reads no later one. */
-  public static final int DEFAULT_RECORDS = 5;
-
   /**
    * The first version of ring records in which a consent carries the devices' votes, naming a build
    * needs consent, and a resharing passes on {@code ContinuityKeys}.

@@ -9,7 +9,6 @@ import io.countersign.deploy.simulate.internal.site.World;
 import io.countersign.deploy.simulate.internal.storage.Scratch;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.internal.form.Feature;
-import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.ed25519.Sodium;
 import java.time.Duration;
@@ -114,7 +113,7 @@ public final class Life {
     var plan =
         new Plan(
             drawn.shape(),
-            Math.max(drawn.version(), Versions.DEFAULT_RECORDS),
+            Math.max(drawn.version(), Feature.ED25519_ADMIN_KEY.version()),
             drawn.hostile(),
             drawn.faulty(),
             drawn.events());

@@ -77,7 +77,8 @@ record Plan(Threshold shape, int version, boolean hostile, boolean faulty, List<
     // Not a draw, so that the seeds of known faults keep their lives.
     boolean latest = seed % 9 >= 7;
     var plan =
-        new Plan(shape, latest ? Versions.DEFAULT_RECORDS : version, hostile, faulty, events);
+        new Plan(
+            shape, latest ? Feature.DIRECT_UPGRADE.version() : version, hostile, faulty, events);
     return seed % 9 == 7 ? plan.withPauses(random) : plan;
   }
 
@@ -110,7 +111,7 @@ record Plan(Threshold shape, int version, boolean hostile, boolean faulty, List<
     if (random.nextBoolean()) {
       all.add(Event.SEVERAL_TROUBLES);
     }
-    return new Plan(shape, RecommendedRing.VERSION.records(), hostile, faulty, all);
+    return new Plan(shape, Versions.RECORDS, hostile, faulty, all);
   }
 
   /** Returns true if the ring has a locked admin key, a limited key and renewing backups. */

@@ -1,15 +1,14 @@
 package io.countersign.deploy.review.internal.changes;
 
 import io.countersign.deploy.review.internal.Change;
-import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.evidence.internal.form.Versions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -48,8 +47,7 @@ public record ConfigurationDiff(List<Change> changes) {
 
   /** Puts an upgrade first, if a record of version {@code to} is one. */
   public ConfigurationDiff withVersion(int from, int to) {
-    Optional<ChosenVersion> target = ChosenVersion.ofRecords(to);
-    if (to <= from || target.isEmpty()) {
+    if (!Versions.isUpgrade(from, to)) {
       return this;
     }
     List<String> effects = new ArrayList<>();
@@ -67,7 +65,7 @@ public record ConfigurationDiff(List<Change> changes) {
     }
     String text =
         "upgrade the ring for good, so that releases before %s cannot use it"
-            .formatted(target.get().release());
+            .formatted(Feature.SEEN_STATEMENTS.in(to) ? "0.6.0" : "0.5.0");
     List<Change> all = new ArrayList<>(changes);
     all.add(0, new Change("change", "ring", List.of(), text, effects));
     return new ConfigurationDiff(all);
