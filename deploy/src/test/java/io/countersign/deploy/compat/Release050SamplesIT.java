@@ -90,8 +90,10 @@ class Release050SamplesIT {
 
     assertThat(run(samples.home(), "ring", "ceremony", "verify", transcript)).isZero();
     assertThat(Plan.read(Files.readAllLines(transcript).get(0).getBytes(UTF_8)).v()).isEqualTo(3);
-    assertThat(PlanFile.read(samples.file("ring.conf"), samples.clock()).v()).isEqualTo(3);
-    assertThat(PlanFile.read(samples.file("sites.conf"), samples.clock()).v()).isEqualTo(3);
+    assertThat(PlanFile.read(samples.file("ring.conf"), samples.clock()).v())
+        .isEqualTo(Plan.NEW_RING);
+    assertThat(PlanFile.read(samples.file("sites.conf"), samples.clock()).v())
+        .isEqualTo(Plan.NEW_RING);
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.ceremony.internal.PlanSigners;
 import io.countersign.protocol.ceremony.internal.PlanV1;
 import io.countersign.protocol.ceremony.internal.PlanV2;
+import io.countersign.protocol.ceremony.internal.TrialRules;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -232,7 +233,8 @@ public record Plan(
   /** Returns one sentence for each reason why {@link #requireRunnable} rejects this plan. */
   public List<String> obstacles() {
     List<String> wrong = new ArrayList<>(AddressCheck.problems(ring, seats, before));
-    if (v != VERSION) {
+    // A ring file of version 1 could always have these weaknesses, and gets a warning instead.
+    if (!TrialRules.areImplied(access.policy())) {
       wrong.addAll(PlanSigners.alone(this));
       List<String> names =
           Stream.concat(seats.stream().map(Seat::name), distinctAgents().stream().map(Agent::name))

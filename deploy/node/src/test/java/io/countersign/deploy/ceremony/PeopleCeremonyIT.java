@@ -114,7 +114,7 @@ class PeopleCeremonyIT {
     TranscriptCheck.Report report = transcript.check();
     Outcome made = report.outcome().orElseThrow();
     Ring ring = Ring.pinned(made.record(), made.pin());
-    assertThat(ring.formatVersion()).isEqualTo(3);
+    assertThat(ring.formatVersion()).isEqualTo(6);
     assertThat(ring.policy()).isEqualTo(plan.access().policy());
     assertThat(report.proven())
         .anyMatch(line -> line.contains("the card of the temporary administrator eve"));

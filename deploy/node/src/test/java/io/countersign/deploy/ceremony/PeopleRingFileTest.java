@@ -207,7 +207,7 @@ class PeopleRingFileTest {
   }
 
   @Test
-  void aNodeThatCouldSignAloneIsRefusedInEveryVersion() throws IOException {
+  void aNodeThatCouldSignAloneIsRefusedInVersionTwoAndNamedInVersionOne() throws IOException {
     String ring =
         """
         ring = small, lead = amber, requesters = [ operator ]
@@ -218,10 +218,10 @@ class PeopleRingFileTest {
         """;
     String second = "version = 2, machines = [ { name = office, approve-everything = true } ]\n";
 
-    for (String head : List.of("version = 1\n", second)) {
-      assertThatThrownBy(() -> RingOfPeople.plan(folder, head + ring))
-          .hasMessageContainingAll("key swa: one alone could sign", "office");
-    }
+    assertThat(RoomScript.warnings(RingOfPeople.plan(folder, "version = 1\n" + ring)))
+        .anyMatch(line -> line.contains("one alone could sign"));
+    assertThatThrownBy(() -> RingOfPeople.plan(folder, second + ring))
+        .hasMessageContainingAll("key swa: one alone could sign", "office");
   }
 
   @Test

@@ -46,6 +46,12 @@ public final class TrialRules {
     return policy;
   }
 
+  /** Returns true if a policy allows just what a ring without one does, as {@link #policy} does. */
+  public static boolean areImplied(AccessPolicy policy) {
+    return policy.people().isEmpty()
+        && policy.machines().stream().allMatch(one -> one.rules().equals(WITH_GRANTS));
+  }
+
   /** Returns true if a policy has no people, and no rules restrict its machines. */
   public static boolean approveEverything(AccessPolicy policy) {
     return policy.people().isEmpty()

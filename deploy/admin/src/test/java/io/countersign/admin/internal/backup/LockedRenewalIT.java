@@ -87,14 +87,11 @@ class LockedRenewalIT {
             home, new RingPlan("team", 2048, new Threshold(2, 2)));
     node = NodeConfigReader.read(folder.node(DEVICE).config());
     ring = KnownRing.offline(folder).orElseThrow().snapshot();
-    sign(people.handOver(ring, "ada", "ben", "cy", "dee"));
-    if (ring.formatVersion() < 6) {
-      take(people.upgrade(ring.snapshot(), 6));
-    }
+    sign(people.handOver(ring, "fay", "bo", "cy", "dee"));
     sign(
         RingChange.of(ring)
             .custody(all -> all.with(new Custody.Storage(KEY, Custody.Storage.REQUEST, 0))));
-    copy = TestCustodians.renewingCopy(ring, DEVICE, "ben", "cy", "dee");
+    copy = TestCustodians.renewingCopy(ring, DEVICE, "bo", "cy", "dee");
     sign(RingChange.of(ring).custody(all -> all.with(copy)));
     for (String name : names(shares(), KEY + "-.*\\.share")) {
       rows.put(name, Files.readAllBytes(shares().resolve(name)));
@@ -266,7 +263,7 @@ class LockedRenewalIT {
     assertThat(nextMinute()).contains("no usable share");
     assertThat(backups(vault)).containsExactly(backups(out).get(1));
 
-    sign(RingChange.of(ring).revoke("ben"));
+    sign(RingChange.of(ring).revoke("bo"));
     assertThat(receipts().current(ring, copy)).as("before the host answers").isPresent();
     assertThat(nextMinute()).isNotEmpty();
     assertThat(receipts().report(ring, DEVICE).stored())
@@ -310,7 +307,7 @@ class LockedRenewalIT {
   void anUnrelatedChangeLeavesTheFirstFileOfALock() throws Exception {
     // A custodian who is no approver leaves, so the lock stays as it is.
     sign(people.add(RingChange.of(ring), "eve", List.of("basalt")));
-    copy = TestCustodians.renewingCopy(ring, DEVICE, "ben", "cy", "eve");
+    copy = TestCustodians.renewingCopy(ring, DEVICE, "bo", "cy", "eve");
     sign(RingChange.of(ring).custody(all -> all.with(copy)));
     assertThat(nextDay()).isEmpty();
     String good = backups(vault).get(0);

@@ -11,6 +11,7 @@ import io.countersign.deploy.config.internal.Sites;
 import io.countersign.deploy.local.internal.LentFiles;
 import io.countersign.protocol.ceremony.Plan;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayDeque;
@@ -35,6 +36,7 @@ class TokenAndStoreOptionsIT {
         new ArrayList<>(
             List.of(
                 "--ring=team",
+                "--unlock=file",
                 "--site=fra=a",
                 "--site=ams=b",
                 "--people=" + PEOPLE + "ada.enrol," + PEOPLE + "ben.enrol",
@@ -42,6 +44,10 @@ class TokenAndStoreOptionsIT {
     words.addAll(List.of(options));
     CommandLine.populateCommand(new InitCommand(Optional.empty()), words.toArray(String[]::new))
         .call();
+    return firstSite(file);
+  }
+
+  private SiteJoin firstSite(Path file) throws IOException {
     Plan plan = PlanFile.read(file, Clock.systemUTC());
     return new SiteJoin(plan, Sites.host(plan, "fra"), folder);
   }
@@ -84,8 +90,13 @@ class TokenAndStoreOptionsIT {
   }
 
   @Test
-  void otherRingsAskNothing() throws Exception {
-    assertThat(complete(host(), List.of(), false, "unused")).isEmpty();
+  void aRingFileWithoutASetUpAsksNothing() throws Exception {
+    var _ = host();
+    Path file = folder.resolve("ring.conf");
+    String text = Files.readString(file);
+    Files.writeString(file, text.substring(0, text.indexOf("setup {")));
+
+    assertThat(complete(firstSite(file), List.of(), false, "unused")).isEmpty();
     assertThat(asked).isEmpty();
   }
 
