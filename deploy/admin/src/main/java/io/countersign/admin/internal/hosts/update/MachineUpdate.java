@@ -162,7 +162,8 @@ public final class MachineUpdate {
       }
       results.put(node.name(), running ? "unchanged" : "not-running");
     }
-    if (!restarts.isEmpty()) {
+    // A node's release is its own word, which must not block an update for good.
+    if (!restarts.isEmpty() && !limits.force()) {
       requireRollingUpdate(live, nodes, build);
     }
     standbysFirst(restarts, live);
@@ -216,7 +217,7 @@ public final class MachineUpdate {
     if (!tooOld.isEmpty()) {
       throw new AdminException(
           Reason.CANNOT_SUCCEED,
-          "no node was restarted: %s. To go on, %s"
+          "no node was restarted: %s. To go on, %s. With --force, signing may stop until all nodes are updated"
               .formatted(TooOldNodes.describe(List.copyOf(tooOld)), TooOldNodes.CURE));
     }
   }

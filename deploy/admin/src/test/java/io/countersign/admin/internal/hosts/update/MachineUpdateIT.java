@@ -52,17 +52,20 @@ class MachineUpdateIT {
   }
 
   @Test
-  void noNodeRestartsBesideOneThatIsTooOld() throws Exception {
+  void onlyForceRestartsANodeBesideOneThatIsTooOld() throws Exception {
     FakeNode device = machine.add("device-1");
     device.tooOld = true;
     machine.live.tooOld.add("device-3");
 
-    assertThatThrownBy(machine::force)
+    assertThatThrownBy(machine::update)
         .hasMessageStartingWith(
             "no node was restarted: device-1, device-3 run a release before 0.8.0")
         .hasMessageContaining("upgrade the ring to 0.8.0 first, or stop all its nodes");
     assertThat(device.stops).isEmpty();
     machine.assertOnFormerBuild(device);
+
+    machine.force();
+    machine.assertMoved(device);
   }
 
   @Test
