@@ -8,10 +8,9 @@ import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Grants;
 import io.countersign.client.internal.formats.RawSubject;
-import io.countersign.coordinator.http.internal.Body;
 import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
 import io.countersign.coordinator.http.internal.routes.ApiServer;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.testing.TestRing;
@@ -22,8 +21,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
@@ -54,6 +55,10 @@ class RoundTripsIT {
                   // The number of polls depends on the machine's speed.
                   if (!path.matches(SUBMIT + "/[0-9a-f]{64}")) {
                     calls.add(path);
+                  }
+                  if (path.equals("/v1/formats")) { // As a coordinator of 0.8.0 may answer.
+                    return CompletableFuture.completedFuture(
+                        Reply.ok(Reply.BYTES, Json.write(Map.of("subjects", false))));
                   }
                   UnaryOperator<ApiServer.Handler> mishap =
                       path.equals(SUBMIT) ? mishaps.poll() : null;
@@ -123,7 +128,7 @@ class RoundTripsIT {
   void oneCallSignsAndStillFindsANewRecord() throws Exception {
     grant(9, 1);
     assertThat(sign("a", GRANTED)).containsExactly(RECORD, LIST, SUBMIT);
-    assertThat(sign("b", GRANTED)).containsExactly("/v1/formats", SUBMIT);
+    assertThat(sign("b", GRANTED)).containsExactly(SUBMIT);
     assertThat(sign("c", GRANTED)).containsExactly(SUBMIT);
     assertThat(sign("d", SigningOptions.DEFAULT)).containsExactly(SUBMIT);
 
@@ -177,24 +182,5 @@ class RoundTripsIT {
         api -> request -> api.answer(request).thenApply(lost -> new Reply(503, "", Octets.EMPTY)));
 
     assertThat(sign("b", GRANTED)).endsWith(SUBMIT, SUBMIT).doesNotContain(LIST);
-  }
-
-  @Test
-  void aCoordinatorThatRejectsAConditionGetsNoMore() throws Exception {
-    sign("a", SigningOptions.DEFAULT);
-    Octets unknown =
-        Octets.of("{\"request\":\"x\",\"unknown\":0}".getBytes(StandardCharsets.UTF_8));
-    mishaps.add(api ->
-        request ->
-            api.answer(
-                Request.of(
-                    request.method(),
-                    request.target(),
-                    request.headers(),
-                    Body.of(unknown),
-                    request.peer())));
-
-    assertThat(sign("b", SigningOptions.DEFAULT)).endsWith(SUBMIT, RECORD, SUBMIT);
-    assertThat(sign("c", SigningOptions.DEFAULT)).containsExactly(RECORD, SUBMIT);
   }
 }

@@ -61,7 +61,10 @@ public final class UpdateCommand implements Callable<Integer> {
       description = "Time that a node has to come up on the new build (default: 2m).")
   private Duration startWithin = Duration.ZERO;
 
-  @Option(names = "--force", description = "Restart nodes even if a key cannot sign meanwhile.")
+  @Option(
+      names = "--force",
+      description =
+          "Restart nodes even if a key cannot sign meanwhile, or a node runs a release before 0.8.0.")
   private boolean force;
 
   @Override
