@@ -4,6 +4,7 @@ import io.countersign.agent.ApproverCard;
 import io.countersign.agent.internal.CardLocation;
 import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.deploy.local.internal.PartyKeys;
+import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,12 @@ public record TrialCards(Path folder) {
 
   public static TrialCards of(Path home, String ring) {
     return new TrialCards(home.resolve("people").resolve(ring));
+  }
+
+  /** Returns true if the cards exist, and the ring has people of their names. */
+  public boolean approveIn(Ring ring) {
+    return Files.exists(folder)
+        && NAMES.stream().allMatch(name -> ring.policy().person(name).isPresent());
   }
 
   public Path card(String name) {

@@ -41,8 +41,6 @@ record AcmeChange(
     Instant until) {
   static final String KEY = "acme";
   static final List<String> PURPOSES = List.of("x509", "crl");
-  private static final MachineRule RULE =
-      new MachineRule(List.of(), List.of(KEY), PURPOSES, List.of(), 0);
   private static final Map<Bound, String> BOUNDS =
       Map.of(
           Bound.ACME,
@@ -141,18 +139,7 @@ record AcmeChange(
     for (MachineOffer offer : validators) {
       for (EnrolmentFile card : offer.cards()) {
         if (ring.agent(card.name()).isEmpty()) {
-          change
-              .put(
-                  new RingRecord.AgentEntry(
-                      card.name(),
-                      offer.site(),
-                      offer.node(ring).name(),
-                      card.enrolment().userKey(),
-                      until.getEpochSecond(),
-                      false,
-                      List.of(KEY)))
-              .policy(policy ->
-                  policy.with(new AccessPolicy.Machine(card.name(), List.of(RULE), card.jws())));
+          addValidator(change, card, offer.site(), offer.node(ring).name(), PURPOSES, until);
         }
       }
     }
@@ -165,5 +152,28 @@ record AcmeChange(
       }
     }
     return change;
+  }
+
+  /** Adds a machine that approves only these purposes of the issuing key, at one device. */
+  static void addValidator(
+      RingChange change,
+      EnrolmentFile card,
+      String device,
+      String node,
+      List<String> purposes,
+      Instant until) {
+    MachineRule rule = new MachineRule(List.of(), List.of(KEY), purposes, List.of(), 0);
+    change
+        .put(
+            new RingRecord.AgentEntry(
+                card.name(),
+                device,
+                node,
+                card.enrolment().userKey(),
+                until.getEpochSecond(),
+                false,
+                List.of(KEY)))
+        .policy(policy ->
+            policy.with(new AccessPolicy.Machine(card.name(), List.of(rule), card.jws())));
   }
 }

@@ -27,13 +27,19 @@ import java.util.Optional;
 /**
  * Obtains the certificates of the root and of the ACME issuing key.
  *
+ * @param rootKey the name of the root's key
  * @param name the start of both common names
  * @param output receives the root's certificate
  */
-public record CaCertificates(String name, OutputFile output) {
+public record CaCertificates(String rootKey, String name, OutputFile output) {
   static final String ROOT = "root";
   private static final Duration COMPARISON = Duration.ofSeconds(30);
   private static final Duration POLL = Duration.ofSeconds(1);
+
+  /** Certifies under the key {@code root}. */
+  public CaCertificates(String name, OutputFile output) {
+    this(ROOT, name, output);
+  }
 
   public CaCertificates {
     require(
@@ -46,20 +52,20 @@ public record CaCertificates(String name, OutputFile output) {
    * and that the output may be written.
    */
   void requireFit(Ring ring, String requester) {
-    Optional<Ring.KeySet> root = ring.key(ROOT);
+    Optional<Ring.KeySet> root = ring.key(rootKey);
     if (ring.key(AcmeChange.KEY).isEmpty()) {
       require(
           root.isEmpty() || hasRoot(ring),
           "the ring's key root signs no certificates: take the single steps of docs/sign/acme.md");
       require(
-          root.isEmpty() || RequesterRights.hasKey(ring.policy(), requester, ROOT),
+          root.isEmpty() || RequesterRights.hasKey(ring.policy(), requester, rootKey),
           requester + " may not ask the key root: see 'countersign member rights'");
       output.requireReplaceable(content -> root.isPresent());
     }
   }
 
-  private static boolean hasRoot(Ring ring) {
-    return ring.key(ROOT)
+  private boolean hasRoot(Ring ring) {
+    return ring.key(rootKey)
         .filter(key -> !key.deleted() && key.record().purposes().contains("x509"))
         .isPresent();
   }
@@ -84,15 +90,15 @@ public record CaCertificates(String name, OutputFile output) {
    * Requests the missing CA certificates, and writes the root's. Returns false if the request is
    * open or refused.
    */
-  boolean obtain(RingUpdater updater) throws IOException, InterruptedException {
+  public boolean obtain(RingUpdater updater) throws IOException, InterruptedException {
     if (!hasRoot(updater.ring())) {
       return true; // The issuing key was set up in single steps, under another root.
     }
-    awaitComparison(updater, ROOT);
+    awaitComparison(updater, rootKey);
     awaitComparison(updater, AcmeChange.KEY);
     CaResult<List<X509Certificate>> result;
     try (CertificateAuthority root =
-        CertificateAuthority.open(updater.folder().clientConfig(), ROOT)) {
+        CertificateAuthority.open(updater.folder().clientConfig(), rootKey)) {
       result =
           Drafts.get()
               .hierarchy(root, "CN=" + name + " Root", AcmeChange.KEY, "CN=" + name + " Servers")

@@ -45,7 +45,7 @@ public record SiteMachines(String site, RingFolder.NodeFolder folder) {
    * Creates any missing cards, adds them to {@code node.conf}, and returns their enrolments. The
    * node leaves a card unused until a record lists it.
    */
-  private List<String> hostCards(MachineOffer.Duty duty, int count) throws IOException {
+  public List<String> hostCards(MachineOffer.Duty duty, int count) throws IOException {
     MachineCards cards = new MachineCards(folder.path().resolve("keys"));
     ConfigFile config = new ConfigFile(folder.config());
     Map<String, String> hosted = config.objects("cards", "agent");

@@ -85,13 +85,19 @@ public final class ServiceControl {
     return new Result(is(status, State.RUNNING) ? Outcome.CANNOT_SUCCEED : Outcome.DONE, status);
   }
 
-  /** As {@link #unseal}, for a node that may still be starting. */
-  public static Outcome unsealWhenUp(RingFolder ring, String node, Duration wait, Listener listener)
+  /**
+   * Waits for a local server to answer, and asks it to unseal.
+   *
+   * @param start how long it may take to answer
+   * @param wait how long to wait for the unsealing
+   */
+  public static Result unsealWhenUp(
+      RingFolder ring, String node, Duration start, Duration wait, Listener listener)
       throws IOException, InterruptedException {
-    Deadline end = Deadline.after(wait);
+    Deadline end = Deadline.after(start);
     while (true) {
       try {
-        return unseal(ServiceLocator.named(node).connect(ring), end, listener).outcome();
+        return unseal(ServiceLocator.named(node).connect(ring), Deadline.after(wait), listener);
       } catch (AdminException e) {
         if (e.reason() != Reason.REMOTE || !end.pause(RETRY)) {
           throw e;

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.setup;
 import io.countersign.admin.ApproverClient;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.file.PublicKeyFile;
+import io.countersign.client.internal.Deadline;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.deploy.local.TrialCards;
 import io.countersign.deploy.tls.Secrets;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
+import java.util.function.Function;
 import org.bouncycastle.asn1.DERUTF8String;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
@@ -43,7 +45,32 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
  */
 public record TrialSetup(TrialCards cards, Path cache) {
   static final String ROOT = "keys/trial-root.pem";
+  private static final Duration STEP = Duration.ofSeconds(3);
   private static final Duration LIFETIME = Duration.ofDays(365);
+
+  /** A step that asks for approvals. Repeating it continues it. */
+  @FunctionalInterface
+  public interface Step<T> {
+    T run(Duration wait) throws IOException, InterruptedException;
+  }
+
+  /**
+   * Repeats a step, and approves each request that it reports, until it reports none or the time is
+   * over.
+   *
+   * @param open returns the ids of the requests that a result waits for
+   */
+  public <T> T approving(
+      Step<T> step, Function<T, List<String>> open, Path connection, Duration patience)
+      throws IOException, InterruptedException {
+    Deadline end = Deadline.after(patience);
+    T result = step.run(STEP);
+    while (!open.apply(result).isEmpty() && !end.hasPassed()) {
+      approve(open.apply(result), connection);
+      result = step.run(STEP);
+    }
+    return result;
+  }
 
   /** Approves requests with the first two trial cards. */
   void approve(List<String> requests, Path connection) throws IOException, InterruptedException {

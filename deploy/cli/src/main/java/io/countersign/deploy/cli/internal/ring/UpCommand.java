@@ -1,16 +1,12 @@
 package io.countersign.deploy.cli.internal.ring;
 
-import io.countersign.acme.internal.TrialCa;
-import io.countersign.admin.internal.changes.ChangeResult;
 import io.countersign.admin.internal.changes.ImportedCertificates;
-import io.countersign.admin.internal.changes.member.LocalService;
 import io.countersign.admin.internal.hosts.RingHome;
 import io.countersign.admin.internal.hosts.ring.OtherMachines;
 import io.countersign.admin.internal.hosts.ring.Readiness;
 import io.countersign.admin.internal.hosts.ring.RingCreation;
 import io.countersign.admin.internal.hosts.ring.RingStart;
 import io.countersign.admin.internal.hosts.ring.RingWarnings;
-import io.countersign.admin.internal.service.ServiceControl;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.setup.ProjectFiles;
 import io.countersign.admin.internal.setup.SetupRun;
@@ -23,7 +19,6 @@ import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RecordVersionOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.SetupOptions;
-import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.cli.internal.terminal.Stages;
@@ -37,7 +32,6 @@ import io.countersign.deploy.local.internal.SharedProcess;
 import io.countersign.protocol.engine.FastPrimitives;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -66,7 +60,7 @@ import picocli.CommandLine.Option;
       "Example: countersign up --formats openpgp",
       "Example: countersign up --machines && countersign sign FILE",
       "Exit codes: 0 this machine's nodes are up; 1 local error; 2 a node failed or was not up in"
-          + " time (the others keep starting); 4 the service or the set-up waits for approval."
+          + " time (the others keep starting); 4 a step waits for approval."
     },
     mixinStandardHelpOptions = true)
 public final class UpCommand implements Callable<Integer> {
@@ -205,18 +199,24 @@ public final class UpCommand implements Callable<Integer> {
         ImportedCertificates.send(
             session, session.ring().keys().stream().map(Ring.KeySet::name).toList(), Console::say);
       }
+      Optional<TrialSetup> trial =
+          Optional.of(TrialCards.of(options.home(), options.ring()))
+              .filter(
+                  cards -> people.settings().getsTrialCards() && cards.approveIn(session.ring()))
+              .map(cards -> new TrialSetup(cards, options.home().resolve("connections")));
       int exit = ExitCode.DONE.code();
       if (project.isPresent()) {
         next.cards().forEach(Console::say);
-        exit = setUp(project.get(), next.commands());
+        exit = setUp(project.get(), trial, next.commands());
       } else {
         next.print();
       }
+      TrialAdditions additions = new TrialAdditions(options, trial, created, wait);
       if (exit == ExitCode.DONE.code()) {
-        exit = provideService(created);
+        exit = additions.provideService(service);
       }
       if (acme && exit == ExitCode.DONE.code()) {
-        exit = provideCa(created);
+        exit = additions.provideCa();
       }
       if (options.json()) {
         Console.json(status);
@@ -241,12 +241,8 @@ public final class UpCommand implements Callable<Integer> {
     return Optional.of(files);
   }
 
-  private int setUp(ProjectFiles files, List<String> trying)
+  private int setUp(ProjectFiles files, Optional<TrialSetup> trial, List<String> trying)
       throws IOException, InterruptedException {
-    Optional<TrialSetup> trial =
-        Optional.of(TrialCards.of(options.home(), options.ring()))
-            .filter(cards -> people.settings().getsTrialCards() && Files.exists(cards.folder()))
-            .map(cards -> new TrialSetup(cards, options.home().resolve("connections")));
     return FailureHandler.exit(
             new SetupRun(
                     options.folder(),
@@ -258,54 +254,6 @@ public final class UpCommand implements Callable<Integer> {
                     Console::say)
                 .run())
         .code();
-  }
-
-  /**
-   * Adds and unseals the service, if one is wanted and missing. A ring that was just created needs
-   * no confirmation of the change.
-   */
-  private int provideService(boolean created) throws IOException, InterruptedException {
-    RingOptions step =
-        RingOptions.of(options.home(), options.ring(), created || options.isNonInteractive());
-    LocalService local =
-        new LocalService(
-            new RingHome(
-                step.home(), step.ring(), new Confirmation().advisory(step.isNonInteractive())));
-    if (local.exists()) {
-      Console.say(
-          "a service is sealed after each start: see 'countersign service status' and 'service unseal'");
-      return ExitCode.DONE.code();
-    }
-    if (!service) {
-      return ExitCode.DONE.code();
-    }
-    int exit = step.report(local.create(wait));
-    if (exit == ExitCode.DONE.code()) {
-      Console.say(
-          "asking the ring to unseal the new service; after each later start, run 'countersign service unseal'");
-      exit =
-          FailureHandler.exit(
-                  ServiceControl.unsealWhenUp(
-                      step.existing(), LocalService.NODE, wait, Console::say))
-              .code();
-      local.introduction(options.ring().equals(RingOptions.DEFAULT_RING)).forEach(Console::say);
-    }
-    return exit;
-  }
-
-  private int provideCa(boolean created) throws IOException, InterruptedException {
-    RingOptions step =
-        RingOptions.of(options.home(), options.ring(), created || options.isNonInteractive());
-    TrialCa ca =
-        new TrialCa(
-            new RingHome(
-                step.home(), step.ring(), new Confirmation().advisory(step.isNonInteractive())),
-            wait);
-    ChangeResult result = ca.create();
-    if (result.isDone()) {
-      ca.introduction().forEach(Console::say);
-    }
-    return step.report(result);
   }
 
   /** Returns a notice that lists the given options that apply only to a new ring. */
