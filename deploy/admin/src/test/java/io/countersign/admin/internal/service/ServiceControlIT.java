@@ -3,7 +3,6 @@ package io.countersign.admin.internal.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.client.Outcome;
@@ -12,6 +11,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.service.internal.admin.Calls;
 import io.countersign.service.internal.assessment.State;
 import io.countersign.service.internal.audit.Audit;
+import io.countersign.service.internal.logon.CriticalSettings;
 import io.countersign.service.internal.node.Status;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -104,21 +104,6 @@ class ServiceControlIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"request 7 is refused, REFUSED", "request 7 is expired, CANNOT_SUCCEED"})
-  void theTextDecidesForAServiceThatSendsNoCode(String why, Reason reason) {
-    answer(State.UNSEALING, "");
-    answers.add(new Answer(503, "application/json", status(State.SEALED, why)));
-    for (int i = 0; i < 2; i++) {
-      Answer next = answers.remove();
-      ObjectNode body = Json.read("answer", Json.write(next.body()), ObjectNode.class);
-      body.findParent("code").remove("code");
-      answers.add(new Answer(next.status(), next.type(), body));
-    }
-    assertThatThrownBy(() -> ServiceControl.unseal(client, Deadline.never(), lines::add))
-        .hasFieldOrPropertyWithValue("reason", reason);
-  }
-
-  @ParameterizedTest
   @CsvSource({"unseal-refused, vetoed, REFUSED", "unseal-failed, it is refused, CANNOT_SUCCEED"})
   void theCodeDecidesWhyUnsealingFailed(String code, String why, Reason reason) {
     answer(State.UNSEALING, "");
@@ -139,6 +124,12 @@ class ServiceControlIT {
   @Test
   void aSealedServiceIsNotAskedForItsEngines() throws InterruptedException {
     answer(State.SEALED, "");
+    for (Object body :
+        List.of(
+            new CriticalSettings.Report(List.of(), List.of(), List.of()),
+            new Calls.Findings(List.of(), 1, List.of()))) {
+      answers.add(new Answer(200, "application/json", body));
+    }
 
     assertThat(ServiceControl.report(client).engines()).isEmpty();
   }

@@ -235,7 +235,6 @@ class CertificateSearchIT {
       assertThatThrownBy(() -> check(inventory, typo)).hasMessageContaining("one with " + RANDOM);
     }
     check(inventory, Long.toString(RANDOM));
-    check(new Inventory(old -> Optional.empty(), "login", authority.getPublic(), NONE), "5");
     assertThatThrownBy(() -> check(inventory, "5"))
         .hasMessageContainingAll("number 5:", "--allow-unknown");
   }

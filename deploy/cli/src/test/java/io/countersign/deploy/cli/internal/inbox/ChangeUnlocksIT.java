@@ -69,6 +69,7 @@ class ChangeUnlocksIT {
       String arming = unlock(server, change, "");
       String foreign = unlock(server, change, "ab".repeat(32));
       server.put("/v1/inbox/delegations", new DelegationView.Listing(List.of()));
+      server.put("/v1/inbox/pauses", Map.of("pauses", List.of()));
       ConnectionFile file = connection(server);
       Files.writeString(home.resolve("connection"), file.text());
       Approver ada =
