@@ -28,7 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The root and the ACME key of {@code up --acme}. Each step that is done already is skipped. */
 public record TrialCa(RingHome here) {
@@ -36,8 +36,9 @@ public record TrialCa(RingHome here) {
   public static final String KEY = "acme";
 
   private static final String ROOT = "acme-root";
+  private static final List<String> NAMES = List.of("dns:localhost", "dns:test");
   private static final List<String> PERMITTED =
-      List.of("dns:localhost", "dns:test", "url:http://localhost:5280");
+      Stream.concat(NAMES.stream(), Stream.of("url:http://localhost:5280")).toList();
   private static final Map<Bound, String> BOUNDS =
       Map.of(
           Bound.ACME,
@@ -97,7 +98,7 @@ public record TrialCa(RingHome here) {
           return added;
         }
       }
-      RingChange change = limits(updater.ring());
+      RingChange change = limits(updater.ring(), hasPeople);
       if (hasPeople) {
         validators.addMachines(change, updater.ring());
       }
@@ -114,14 +115,16 @@ public record TrialCa(RingHome here) {
     }
   }
 
-  private static RingChange limits(Ring ring) {
+  /** Where people would have to approve each CRL of the root, it names no address for one. */
+  private static RingChange limits(Ring ring, boolean hasPeople) {
+    List<String> ofRoot = hasPeople ? NAMES : PERMITTED;
     return AcmeTerms.of(ring, KEY).isPresent()
         ? RingChange.of(ring)
         : LimitChange.of(PERMITTED, List.of(), BOUNDS, List.of())
             .of(ring, KEY)
             .policy(policy ->
                 policy.limits(ROOT).isEmpty()
-                    ? policy.with(new AccessPolicy.Limits(ROOT, PERMITTED, List.of(), Map.of()))
+                    ? policy.with(new AccessPolicy.Limits(ROOT, ofRoot, List.of(), Map.of()))
                     : policy);
   }
 

@@ -48,8 +48,7 @@ tls-port = 5443
     List<JoinRequest> requests = new ArrayList<>();
     for (Ring.Party device : updater.ring().inForce(Role.DEVICE)) {
       requests.add(
-          Handover.localRequest(
-              updater.ring(), here.home(), nodeOf(device.name()), Role.AGENTS));
+          Handover.localRequest(updater.ring(), here.home(), nodeOf(device.name()), Role.AGENTS));
     }
     Handover.LOCAL.prepare(
         updater, here.home(), requests, List.of(), here.home(), NodeSettings.NONE);

@@ -55,8 +55,8 @@ public record TrialSetup(TrialCards cards, Path cache) {
   }
 
   /**
-   * Repeats a step, and approves each request that it reports, until it reports none or the time is
-   * over.
+   * Repeats a step, and approves each request that it reports, until it reports none or one of them
+   * outlasts the patience.
    *
    * @param open returns the ids of the requests that a result waits for
    */
@@ -66,8 +66,12 @@ public record TrialSetup(TrialCards cards, Path cache) {
     Deadline end = Deadline.after(patience);
     T result = step.run(STEP);
     while (!open.apply(result).isEmpty() && !end.hasPassed()) {
-      approve(open.apply(result), connection);
+      List<String> requests = open.apply(result);
+      approve(requests, connection);
       result = step.run(STEP);
+      if (!open.apply(result).equals(requests)) {
+        end = Deadline.after(patience);
+      }
     }
     return result;
   }
