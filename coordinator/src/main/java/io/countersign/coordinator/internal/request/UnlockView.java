@@ -2,10 +2,11 @@ package io.countersign.coordinator.internal.request;
 
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.health.Health;
-import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.access.UnlockHint;
+import io.countersign.protocol.internal.unlock.Keepers;
+import io.countersign.protocol.internal.unlock.UnlockDocument;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -122,19 +123,31 @@ public final class UnlockView {
             .add(device);
       }
     }
-    String key = stored.resolved().key().name();
-    boolean byMachines =
-        ring.policy().custody().unlock(key).equals(Custody.Storage.REQUEST)
-            && byKeepers.values().stream()
-                .flatMap(List::stream)
-                .flatMap(device -> view.approvals(device).keySet().stream())
-                .anyMatch(agent -> ring.policy().kind(agent) == AgentKind.MACHINE);
-    String cure = byMachines ? "; " + UnlockHint.unattended(ring, key) : "";
     return byKeepers.entrySet().stream()
         .map(lock ->
             "the approvals so far do not unlock %s, where only the cards of %s fit the lock%s"
-                .formatted(String.join(", ", lock.getValue()), lock.getKey(), cure))
+                .formatted(
+                    String.join(", ", lock.getValue()), lock.getKey(), cure(lock.getValue())))
         .toList();
+  }
+
+  /**
+   * Returns the step after which the present approvers could open these devices' locks, as a clause
+   * after a semicolon. An unlock request needs none, since it is that step.
+   */
+  private String cure(List<String> devices) {
+    String key = stored.resolved().key().name();
+    if (UnlockDocument.isRequested(stored.resolved().request())) {
+      return "";
+    }
+    boolean enrolled =
+        devices.stream()
+            .flatMap(device -> view.approvals(device).keySet().stream())
+            .allMatch(agent -> Keepers.card(ring, agent).isPresent());
+    return "; "
+        + (enrolled || !ring.policy().custody().unlock(key).equals(Custody.Storage.REQUEST)
+            ? UnlockHint.of(key)
+            : UnlockHint.unattended(ring, key));
   }
 
   boolean awaitsUnlockRequest(String device) {

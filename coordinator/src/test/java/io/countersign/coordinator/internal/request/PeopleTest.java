@@ -334,7 +334,7 @@ class PeopleTest {
     assertThat(bench.view().missing())
         .isEqualTo(
             "people 1 of 2 (needs: cy); waits for cy; the approvals so far do not unlock device-2,"
-                + " device-3, where only the cards of ada, cy fit the lock");
+                + " device-3, where only the cards of ada, cy fit the lock; run 'countersign key unlock main'");
   }
 
   @Test
