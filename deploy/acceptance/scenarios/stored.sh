@@ -40,7 +40,7 @@ upgrades() {
 }
 # The ring needs no upgrade, and is told of none.
 is_newest() {
-  says 0 'nothing needed changing.*records of version 6' cs ring upgrade
+  says 0 'the ring has records of version 6' cs ring upgrade
   says '[0-9]*' '' cs status
   lacks said 'countersign ring upgrade'
 }

@@ -34,7 +34,7 @@ says 1 rejectedIdentifier with_lego other.localhost run
 end_nodes acme
 
 upgrades 4
-must cs ring upgrade --record-version 6
+says 0 'nothing needed changing' cs ring upgrade --record-version 6
 must cs key refresh main --wait "$limit"
 signs --evidence
 for file in "$file" old built; do proves "$file" main; done

@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2154
 # A guarded ring that erases after a day of silence was switched off for three days, and is on another host. It keeps its shares,
 # its signatures, its access token and its further key.
+[ -d "$files" ] || thaw 0.1.0
 open_ring embedded
 share_hashes >shares
 says 0 'erasing is ON.*running for 1 day' cs up --one-process --wait 600
