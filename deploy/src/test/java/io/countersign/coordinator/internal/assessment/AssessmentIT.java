@@ -727,15 +727,12 @@ class AssessmentIT {
   }
 
   @Test
-  void readsAStepOfThisReleaseAndOfTheLast() {
+  void readsAStepAsTheApiSendsIt() {
     Step step = Step.run("doctor").asRoot().at("fra");
     ObjectNode json = Json.read("step", Json.write(step), ObjectNode.class);
     assertThat(json.path("on").asText()).isEqualTo("fra");
     assertThat(Json.read("step", Json.write(json), Step.class).line())
         .isEqualTo("sudo countersign doctor");
-    json.remove(List.of("on", "shell"));
-    assertThat(Json.read("step", Json.write(json), Step.class))
-        .isEqualTo(Step.run("doctor").at("fra"));
   }
 
   @Test

@@ -38,8 +38,8 @@ import java.util.stream.Stream;
 
 /**
  * Drafts the first change to a new recommended ring. It adds what the key ceremony's configuration
- * (record 0) cannot hold: the requester for CI jobs, self-renewing backups, and reminders to
- * refresh the key shares.
+ * (record 0) lacks: the requester for CI jobs, self-renewing backups, and reminders to refresh the
+ * key shares.
  *
  * <p>It proposes only what the ring has never had. So a repeated set-up follows a corrected ring
  * file, and does not undo the team's later changes. The exception is the CI repository, which is

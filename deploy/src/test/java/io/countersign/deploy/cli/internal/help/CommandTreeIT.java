@@ -79,7 +79,7 @@ class CommandTreeIT {
     assertThat(all.stream().flatMap(spec -> spec.options().stream()))
         .filteredOn(OptionSpec::hidden)
         .map(OptionSpec::longestName)
-        .containsExactly("--apart");
+        .containsOnly("--apart", "--record-version");
   }
 
   private static Stream<CommandSpec> specs(CommandLine command) {

@@ -55,7 +55,7 @@ import picocli.CommandLine.Parameters;
       "Given a ring file, the command makes the plan and prints what everybody reviews and runs."
           + " Repeating it resumes that ceremony. If the ceremony has stopped, its plan has"
           + " expired or the file has changed, it starts a new one.",
-      "For the recommended ring it then asks for the backups, the CI requester and the keys' public"
+      "With a ring file from 'ring init' it then asks for the backups, the CI requester and the keys' public"
           + " files, in two rounds of approvals, and writes the directory to-commit beside the ring"
           + " file. If people take longer than --wait, it exits with 4, and goes on when it is repeated.",
       "For a ring of laptops, run it on the first holder's. It takes part as that laptop too.",

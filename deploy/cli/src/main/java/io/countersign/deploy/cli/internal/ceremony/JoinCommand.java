@@ -63,7 +63,7 @@ import picocli.CommandLine.Parameters;
       "In a ceremony, the command generates the participant's keys here, shows the roster's fingerprint for"
           + " confirmation, and runs until the ring is created. After an interruption, run the"
           + " same command to resume.",
-      "For the recommended ring, it first asks for the site's token and backup store, and tries both."
+      "In a ring from 'ring init', it first asks for the site's token and backup store, and tries both."
           + " If the store does not know the site yet, it makes an SSH key, prints a command for the store's owner, and asks you to confirm the store's host key.",
       "Where the Debian package is installed, 'sudo countersign ring join' installs a node as the"
           + " user countersign, where the systemd unit countersign@NAME looks for it. With --site, it also starts the units.",

@@ -53,7 +53,7 @@ final class TokenAndStoreOptions {
       names = "--without",
       split = ",",
       paramLabel = "token|store",
-      description = "Join the recommended ring without a token, or without a backup store.")
+      description = "Join without a token, or without a backup store.")
   private List<Part> without = new ArrayList<>();
 
   boolean isGiven() {
