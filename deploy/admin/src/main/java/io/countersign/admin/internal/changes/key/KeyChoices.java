@@ -49,7 +49,7 @@ public record KeyChoices(
   }
 
   /** Returns true if anything but the unlock mode was chosen. */
-  public boolean describeUse() {
+  public boolean hasUseOptions() {
     return unattended || !permit.isEmpty() || !bounds.isEmpty();
   }
 
@@ -91,6 +91,7 @@ public record KeyChoices(
    */
   List<Settings> ofAdded(Ring ring, List<KeyOutline> keys) {
     for (KeyOutline key : keys) {
+      requireStoredLimits(ring, key, boundsOf(key, keys));
       String stored = ring.policy().custody().unlock(key.name());
       if (chosenUnlock().filter(mode -> !mode.equals(stored)).isPresent()) {
         throw Names.refused(
@@ -101,6 +102,25 @@ public record KeyChoices(
     return keys.stream()
         .map(key -> new Settings(key, limits(ring, key, boundsOf(key, keys)), Optional.empty()))
         .toList();
+  }
+
+  /** Refuses choices that contradict the format or the comparison of a stored key. */
+  private void requireStoredLimits(Ring ring, KeyOutline key, Map<Bound, String> chosen) {
+    Optional<FileLimits> stored = FileLimits.of(ring.policy().limits(key.name()));
+    if (stored.isEmpty()) {
+      return;
+    }
+    boolean isOther =
+        isTyped(Bound.FORMAT, ANY_FORMAT)
+            || !FileLimits.of(limits(ring, key, chosen)).equals(stored)
+            || (unattended
+                && !chosen.containsKey(Bound.COMPARE)
+                && stored.get().compare() == FileLimits.Compare.ALWAYS);
+    if (isOther) {
+      throw Names.refused(
+          "key %s exists, with format = %s and compare = %s: choose another name, or change it with 'countersign key limits %1$s'"
+              .formatted(key.name(), stored.get().group().label(), stored.get().compare().label()));
+    }
   }
 
   private boolean isUnattended() {
@@ -119,7 +139,7 @@ public record KeyChoices(
     Optional<String> obstacle = DefaultLock.obstacle(key.devices());
     if (obstacle.isPresent()) {
       throw Names.mistake(
-          "approvers' cards do not lock key %s by default, because %s: change its approvers, or choose with --unlock. With 'file', copies of %d devices' disks are the key; with 'request', lost cards can end it"
+          "approvers' cards do not lock key %s by default, because %s: change its approvers, or choose with --unlock. With 'file', copies of %d devices' disks are the key; with 'request', lost cards can lose it for good"
               .formatted(key.name(), obstacle.get(), key.threshold()));
     }
     return Custody.Storage.REQUEST;

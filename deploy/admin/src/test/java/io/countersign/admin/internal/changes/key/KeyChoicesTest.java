@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.coordinator.internal.assessment.facts.DefaultLock;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.testing.TestPeople;
@@ -132,6 +134,20 @@ class KeyChoicesTest {
         .containsExactly("unlimited unchanged");
     assertThatThrownBy(() -> typed("--unlock request").ofAdded(ring, stored))
         .hasMessageContaining("key settings main --unlock request");
+  }
+
+  @Test
+  void aRepeatedCommandChangesNoFormatOrComparisonOfAStoredKey() {
+    TestPeople people = new TestPeople(MADE);
+    List<KeyOutline> stored = List.of(key(TestRing.MAIN, "document", 3));
+    AccessPolicy.Limits limits = typed("--as openpgp").ofNew(ring, stored).getFirst().limits();
+    people.take(ring, RingChange.of(ring).policy(policy -> policy.with(limits)));
+
+    assertThat(typed("--as openpgp").ofAdded(ring, stored).getFirst().limits()).isEqualTo(limits);
+    for (String other : List.of("--as cms", "--as any", "--as openpgp --unattended")) {
+      assertThatThrownBy(() -> typed(other).ofAdded(ring, stored))
+          .hasMessageContaining("key limits main");
+    }
   }
 
   @Test

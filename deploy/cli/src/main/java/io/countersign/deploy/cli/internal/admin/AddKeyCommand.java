@@ -122,7 +122,7 @@ final class AddKeyCommand implements Callable<Integer> {
     if (purpose.isPresent()
         || type.isPresent()
         || imported.isPresent()
-        || (choices().describeUse()
+        || (choices().hasUseOptions()
             && !Files.isRegularFile(file)
             && Name.isValid(file.toString()))) {
       return options.report(addOne());
@@ -142,7 +142,7 @@ final class AddKeyCommand implements Callable<Integer> {
       Session session = updater.session();
       FurtherKeys further = new FurtherKeys(options.home(), session.ring(), Console::say, clock);
       if (output.isPresent()) {
-        if (choices().describeUse()) {
+        if (choices().hasUseOptions()) {
           throw new CommandFailure(
               ExitCode.LOCAL,
               "a plan holds no settings: give --as, --compare, --permit and --unattended with the transcript");
