@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.internal.unlock.Keepers;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.io.IOException;
@@ -215,7 +216,9 @@ public final class LocalPlan {
     for (AccessPolicy.Person person : people) {
       policy = policy.with(person);
     }
-    return policy.custody(custody -> custody.withUnlock(RingRecord.SWA, Custody.Storage.REQUEST));
+    return people.size() > Keepers.MOST
+        ? policy
+        : policy.custody(custody -> custody.withUnlock(RingRecord.SWA, Custody.Storage.REQUEST));
   }
 
   private List<String> operators() {

@@ -162,8 +162,8 @@ public record ReleaseKeys(
   public Plan replaceIn(Plan plan) {
     PlanKey admin = plan.swa();
     List<PlanKey> all = new ArrayList<>(List.of(admin));
-    AccessPolicy policy =
-        reminding(plan.access().policy(), admin.name(), RecommendedRing.ADMIN_UNLOCK);
+    AccessPolicy planned = plan.access().policy();
+    AccessPolicy policy = reminding(planned, admin.name(), planned.custody().unlock(admin.name()));
     String unlock = protection.unlockFor(policy.people().size());
     for (Key key : keys()) {
       all.add(planned(key, admin));

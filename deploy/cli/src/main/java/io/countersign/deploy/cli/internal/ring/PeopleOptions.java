@@ -11,6 +11,7 @@ import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.TrialCards;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Enrolment;
+import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,6 +67,16 @@ final class PeopleOptions {
           "%s approves with the card whose words are: %s"
               .formatted(
                   person.name(), EnrolmentFile.words(Enrolment.verified(person.enrolment()))));
+    }
+    List<String> locked =
+        session.ring().keys().stream()
+            .map(Ring.KeySet::name)
+            .filter(session.ring().policy().custody()::isLocked)
+            .toList();
+    if (!locked.isEmpty()) {
+      lines.add(
+          "their cards lock %s: if fewer than two cards remain, these keys are lost"
+              .formatted(String.join(", ", locked)));
     }
     String card = "--card CARD";
     if (settings().getsTrialCards()) {

@@ -32,6 +32,7 @@ import io.countersign.deploy.local.internal.SharedProcess;
 import io.countersign.protocol.engine.FastPrimitives;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -176,8 +177,14 @@ public final class UpCommand implements Callable<Integer> {
       RingWarnings.unattended(session.ring()).ifPresent(Console::say);
       ErasingNotice.lines(session.ring(), ring).forEach(Console::say);
       ExpiryNotice.print(session, ring);
+      Optional<TrialSetup> trial =
+          Optional.of(TrialCards.of(options.home(), options.ring()))
+              .filter(
+                  cards -> people.settings().getsTrialCards() && cards.approveIn(session.ring()))
+              .map(cards -> new TrialSetup(cards, options.home().resolve("connections")));
+      // An earlier run may have been stopped before it wrote the cards' connection file.
       PeopleOptions.Introduction next =
-          created
+          created || (trial.isPresent() && Files.notExists(PeopleOptions.connection(options)))
               ? people.introduce(session, options, project.isPresent())
               : PeopleOptions.Introduction.NONE;
       OtherMachines others = OtherMachines.of(ring, session.ring());
@@ -199,11 +206,6 @@ public final class UpCommand implements Callable<Integer> {
         ImportedCertificates.send(
             session, session.ring().keys().stream().map(Ring.KeySet::name).toList(), Console::say);
       }
-      Optional<TrialSetup> trial =
-          Optional.of(TrialCards.of(options.home(), options.ring()))
-              .filter(
-                  cards -> people.settings().getsTrialCards() && cards.approveIn(session.ring()))
-              .map(cards -> new TrialSetup(cards, options.home().resolve("connections")));
       int exit = ExitCode.DONE.code();
       if (project.isPresent()) {
         next.cards().forEach(Console::say);

@@ -7,14 +7,20 @@ import io.countersign.admin.internal.changes.policy.GuardChange;
 import io.countersign.admin.internal.hosts.ring.RingWarnings;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.ceremony.TestRing;
+import io.countersign.deploy.ceremony.internal.ReleaseKeys;
 import io.countersign.deploy.cli.internal.admin.GuardOptions;
 import io.countersign.deploy.cli.internal.demo.DemoProcesses;
+import io.countersign.deploy.cli.internal.options.SetupOptions;
 import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.deploy.local.internal.ErasingNotice;
+import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.unlock.Keepers;
+import io.countersign.protocol.testing.TestPeople;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -22,6 +28,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -144,6 +151,27 @@ class NewRingOptionsIT {
 
   private RingFolder make(RingPlan plan) throws Exception {
     return TestRing.make(home, plan);
+  }
+
+  @Test
+  void noKeyIsLockedForMorePeopleThanALockTakes() throws Exception {
+    TestPeople cards = new TestPeople(io.countersign.protocol.testing.TestRing.shared(2, 3));
+    List<AccessPolicy.Person> people =
+        IntStream.rangeClosed(1, Keepers.MOST + 1)
+            .mapToObj(n -> new AccessPolicy.Person("p" + n, "", "", cards.enrol("p" + n)))
+            .toList();
+    ReleaseKeys keys =
+        CommandLine.populateCommand(new SetupOptions(), "--unlock", "file")
+            .keys(LocalPlan.MAIN, Optional.empty(), 2048);
+
+    Plan planned =
+        keys.replaceIn(
+            LocalPlan.withoutDealer(
+                plan(), Optional.empty(), people, Instant.now(), LocalPlan.LOOPBACK));
+
+    assertThat(planned.keys())
+        .hasSize(2)
+        .noneMatch(key -> planned.access().policy().custody().isLocked(key.name()));
   }
 
   @Test
