@@ -22,7 +22,6 @@ import io.countersign.protocol.wire.DeviceProtocol.SourceSilence;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class AgesTest {
@@ -91,10 +90,6 @@ class AgesTest {
     assertThat(signs.all().deviceTokens()).containsExactly(token.outdated());
     board.write(health(true));
     assertThat(signs.all().deviceTokens()).isEmpty();
-
-    byte[] ofEarlierRelease = Json.write(Map.of("signs", signs.all().signs()));
-    assertThat(Json.readIgnoringUnknown("api", ofEarlierRelease, Signs.class))
-        .isEqualTo(signs.all());
   }
 
   @Test

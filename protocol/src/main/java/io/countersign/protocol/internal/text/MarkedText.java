@@ -21,7 +21,7 @@ public final class MarkedText {
   private static final ByteBuffer UTF8_MARK = StandardCharsets.UTF_8.encode(MARK);
   private static final int HEAD = 6;
 
-  /** No reader accepts such a start, and few would say why. */
+  /** The start of UTF-16 without a mark, which is refused here because no parser would say why. */
   private static final Pattern UNMARKED_UTF16 =
       Pattern.compile("([\\x01-\\x7f]\\x00){3}|(\\x00[\\x01-\\x7f]){3}");
 
@@ -53,7 +53,8 @@ public final class MarkedText {
   }
 
   /**
-   * Converts a secret without copying it to the heap (I1). Without a mark, any bytes are a secret.
+   * Converts a secret without copying it to the heap, where it could not be erased. Without a mark,
+   * any bytes are a secret.
    *
    * @param scratch has room for two and a half times the secret
    * @return a part of one of the two buffers
@@ -73,6 +74,9 @@ public final class MarkedText {
     return text.startsWith(MARK) ? text.substring(1) : text;
   }
 
+  /**
+   * @param whole false if the content was cut off, and so may end within a character
+   */
   private static byte[] toUtf8(String source, byte[] content, boolean whole) throws IOException {
     String head =
         new String(content, 0, Math.min(HEAD, content.length), StandardCharsets.ISO_8859_1);

@@ -39,7 +39,7 @@ public final class TooOldNodes {
    * Returns the unrevoked nodes that are known to be too old, in the order of the record.
    *
    * @param versions the record version that each node announces
-   * @param builds each node's software hash, or its start
+   * @param builds each node's software hash, or a prefix of it
    * @param coordinators those that lack a route that {@link #OLDEST} has
    */
   public static List<String> of(

@@ -68,7 +68,7 @@ final class LockProtection {
       return Optional.of("machines approve for it");
     }
     var limits = ring.policy().limits(key.name());
-    // The steps before this one delete such a key, or leave it only its other purposes.
+    // FormatProtection's steps delete such a key, or take the purpose document from it.
     if (FileLimits.of(limits).isEmpty()
         && !FileLimits.canBeAdded(limits, key.record().purposes().names())) {
       return Optional.of("other keys are to sign its files");

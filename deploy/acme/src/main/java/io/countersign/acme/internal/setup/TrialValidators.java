@@ -72,7 +72,7 @@ tls-port = 5443
               change, card, device, node.name(), key.record().purposes().names(), until);
         }
       }
-      if (configure(node)) {
+      if (writeSettingsIfMissing(node)) {
         here.restart(node.name()); // It reads its list of cards only when it starts.
       }
     }
@@ -83,7 +83,7 @@ tls-port = 5443
   public void configureAll() throws IOException {
     for (String name : here.folder().nodeNames()) {
       if (here.node(name).role().filter(Role.AGENTS::equals).isPresent()) {
-        configure(here.node(name));
+        writeSettingsIfMissing(here.node(name));
       }
     }
   }
@@ -93,7 +93,7 @@ tls-port = 5443
   }
 
   /** Returns true if the node had no settings. */
-  private static boolean configure(RingFolder.NodeFolder node) throws IOException {
+  private static boolean writeSettingsIfMissing(RingFolder.NodeFolder node) throws IOException {
     Path file = node.path().resolve(ValidatorFile.NAME);
     if (Files.exists(file)) {
       return false;

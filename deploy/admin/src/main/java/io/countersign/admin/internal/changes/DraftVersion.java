@@ -25,8 +25,8 @@ import java.io.IOException;
 final class DraftVersion {
   private final Drafts drafts;
   private final int maxBytes;
-  private int required = RingRecord.VERSION;
-  private int target = RingRecord.VERSION;
+  private int neededByCommand = RingRecord.VERSION;
+  private int upgradeTarget = RingRecord.VERSION;
 
   /**
    * @param maxBytes the size of the longest record that can be signed
@@ -38,12 +38,12 @@ final class DraftVersion {
 
   /** Lets the following changes move the ring to a version. */
   void raiseTo(int version) {
-    target = version;
+    upgradeTarget = version;
   }
 
   /** Returns true if a record is due even if it changes nothing but the version. */
   boolean upgrades(Ring ring) {
-    return Versions.isUpgrade(ring.formatVersion(), target);
+    return Versions.isUpgrade(ring.formatVersion(), upgradeTarget);
   }
 
   /** Refuses unless the ring has a version. If a change is begun, {@link #of} decides. */
@@ -51,7 +51,7 @@ final class DraftVersion {
     if (version > ring.formatVersion() && !drafts.hasOpen(ring)) {
       throw needsUpgrade(ring, version);
     }
-    required = Math.max(required, version);
+    neededByCommand = Math.max(neededByCommand, version);
   }
 
   /**
@@ -64,17 +64,18 @@ final class DraftVersion {
     boolean isBegun = stored != 0;
     boolean restores =
         !content.policy().custody().restores().equals(ring.policy().custody().restores());
-    int earliest = Math.max(Math.max(required, target), stored);
+    int minimum = Math.max(Math.max(neededByCommand, upgradeTarget), stored);
+    // In an earlier version, a consent does not prove that the devices voted for it.
     if (ring.formatVersion() < Feature.VOTED_CONSENTS.version()
         && !OwnerConsent.needed(ring, content).isEmpty()) {
-      earliest = Math.max(earliest, Feature.VOTED_CONSENTS.version());
+      minimum = Math.max(minimum, Feature.VOTED_CONSENTS.version());
     }
     // In an earlier version, new shares would leave a stolen copy of a device useful.
     if (!isBegun && !restores && allowsResharing(ring, content)) {
-      earliest = Math.max(earliest, Feature.CONTINUITY_KEYS.version());
+      minimum = Math.max(minimum, Feature.CONTINUITY_KEYS.version());
     }
-    int version = RecordDraft.of(ring, content, earliest, maxBytes).version();
-    if (version > Math.max(ring.formatVersion(), target)
+    int version = RecordDraft.of(ring, content, minimum, maxBytes).version();
+    if (version > Math.max(ring.formatVersion(), upgradeTarget)
         && !(isBegun || restores || Renewal.onlyRenews(ring, content))) {
       throw needsUpgrade(ring, version);
     }

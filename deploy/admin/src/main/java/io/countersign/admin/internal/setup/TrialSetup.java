@@ -58,18 +58,18 @@ public record TrialSetup(TrialCards cards, Path cache) {
    * Repeats a step, and approves each request that it reports, until it reports none or one of them
    * outlasts the patience.
    *
-   * @param open returns the ids of the requests that a result waits for
+   * @param waitingRequests returns the ids of the requests that a result waits for
    */
   public <T> T approving(
-      Step<T> step, Function<T, List<String>> open, Path connection, Duration patience)
+      Step<T> step, Function<T, List<String>> waitingRequests, Path connection, Duration patience)
       throws IOException, InterruptedException {
     Deadline end = Deadline.after(patience);
     T result = step.run(STEP);
-    while (!open.apply(result).isEmpty() && !end.hasPassed()) {
-      List<String> requests = open.apply(result);
+    while (!waitingRequests.apply(result).isEmpty() && !end.hasPassed()) {
+      List<String> requests = waitingRequests.apply(result);
       approve(requests, connection);
       result = step.run(STEP);
-      if (!open.apply(result).equals(requests)) {
+      if (!waitingRequests.apply(result).equals(requests)) {
         end = Deadline.after(patience);
       }
     }

@@ -76,6 +76,7 @@ record KeyOutline(String name, Purposes purposes, int threshold, List<DefaultLoc
     if (!locked) {
       return shares;
     }
+    // The fewest lost cards that close the locks of so many devices, if those share their people.
     int cards =
         devices.stream()
             .mapToInt(at -> Math.max(1, at.people() - at.quorum() + 1))

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "upgrade",
     description = {
-      "Move an older ring to the newest version of records, which newer features need.",
+      "Move an older ring to the newest version of records.",
       "Upgrade the software of all nodes and clients first: releases before 0.6.0 cannot use the"
           + " ring afterwards. Keys and shares stay. See docs/operate/upgrading.md.",
       ChangeOptions.EXITS

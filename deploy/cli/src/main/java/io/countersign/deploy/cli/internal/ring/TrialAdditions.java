@@ -76,15 +76,16 @@ record TrialAdditions(
             result.outcome().isUnfinished() ? List.of(result.request().orElse("")) : List.of());
   }
 
-  private <T> T run(TrialSetup.Step<T> step, Function<T, List<String>> open)
+  private <T> T run(TrialSetup.Step<T> step, Function<T, List<String>> waitingRequests)
       throws IOException, InterruptedException {
     return trial.isPresent()
-        ? trial.get().approving(step, open, PeopleOptions.connection(options), patience)
+        ? trial.get().approving(step, waitingRequests, PeopleOptions.connection(options), patience)
         : step.run(patience);
   }
 
   private int report(ChangeResult result) {
-    return RingOptions.of(options.home(), options.ring(), true).report(result);
+    return RingOptions.of(options.home(), options.ring(), /* nonInteractive= */ true)
+        .report(result);
   }
 
   private RingHome home() {
