@@ -48,7 +48,7 @@ class NoDealerIT {
         .anyMatch(one -> one.matches("main .* had no dealer.*"))
         .noneMatch(one -> one.contains(" dealt "));
     Outcome made = report.outcome().orElseThrow();
-    assertThat(Ring.pinned(made.record(), made.pin()).formatVersion()).isEqualTo(5);
+    assertThat(Ring.pinned(made.record(), made.pin()).formatVersion()).isEqualTo(6);
     PublicKey admin =
         Certificates.read(made.certificates().getOrDefault("swa", Octets.EMPTY)).getPublicKey();
     assertThat(made.certificates()).hasSize(10);
