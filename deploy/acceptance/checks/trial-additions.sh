@@ -25,6 +25,6 @@ read -ra binding < <("$countersign" serve acme --new-binding)
 LEGO_CA_CERTIFICATES=$tls must lego --server https://localhost:8555/directory --dns.resolvers 127.0.0.1:8053 --path lego --accept-tos \
   --email admin@example.test --eab --kid "${binding[1]}" --hmac "${binding[3]}" --http --http.port 127.0.0.1:5002 --domains www.localhost run
 must openssl verify -CAfile "$nodes/../acme-root.pem" -untrusted lego/certificates/www.localhost.{issuer.crt,crt}
-must "$countersign" service do encrypt --from billing --to archive --type invoice file
+must "$countersign" service 'do' encrypt --from billing --to archive --type invoice file
 soon 0 ': good' "$countersign" status
 say "a ring of people has issued a certificate by ACME, and its service encrypts, $SECONDS s"
