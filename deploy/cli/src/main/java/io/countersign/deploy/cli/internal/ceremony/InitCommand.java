@@ -114,7 +114,7 @@ public final class InitCommand implements Callable<Integer> {
               + " but any two can also sign and change the ring from its machine.")
   private boolean unlinked;
 
-  @Mixin private RecordVersionOption version = new RecordVersionOption();
+  @Mixin RecordVersionOption version = new RecordVersionOption();
 
   @Option(
       names = {"-o", "--output"},

@@ -44,7 +44,7 @@ final class RingCreateCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private NewRingOptions shape = new NewRingOptions();
   @Mixin private KeySourceOptions keys = new KeySourceOptions();
-  @Mixin private RecordVersionOption version = new RecordVersionOption();
+  @Mixin RecordVersionOption version = new RecordVersionOption();
   @Mixin private PeopleOptions people = new PeopleOptions();
   @Mixin private ProtectionOptions protection = new ProtectionOptions();
 

@@ -92,7 +92,7 @@ public final class UpCommand implements Callable<Integer> {
   @Mixin private SetupOptions releases = new SetupOptions();
   @Mixin private NewRingOptions shape = new NewRingOptions();
   @Mixin private KeySourceOptions keys = new KeySourceOptions();
-  @Mixin private RecordVersionOption version = new RecordVersionOption();
+  @Mixin RecordVersionOption version = new RecordVersionOption();
   @Mixin private PeopleOptions people = new PeopleOptions();
 
   @Mixin private CompilerOptions compiling = new CompilerOptions();
