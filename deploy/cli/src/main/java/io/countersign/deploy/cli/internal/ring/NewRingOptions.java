@@ -112,20 +112,20 @@ public final class NewRingOptions {
    * Returns the creation of a ring, and warns if some verifiers would reject one of its keys.
    *
    * @param releaseKeys returns the keys of a ring of people, given their type and size
+   * @param type the type that the user chose for them
    */
   RingCreation creation(
       RingOptions options,
       KeySourceOptions keys,
       PeopleOptions people,
       BiFunction<Optional<KeyType>, Integer, ReleaseKeys> releaseKeys,
+      Optional<KeyType> type,
       CommandLine.ParseResult parsed,
       Stages stages) {
     Optional<ReleaseKeys> recommended = Optional.empty();
     if (people.areMachines()) {
       refuseOptionsForPeople(parsed);
     } else {
-      Optional<KeyType> type =
-          parsed.matchedOptionValue("--type", Optional.<String>empty()).map(KeyType::parse);
       ReleaseKeys chosen =
           releaseKeys.apply(
               keys.noDealer() ? type.or(() -> Optional.of(KeyType.ED25519)) : type, bits);

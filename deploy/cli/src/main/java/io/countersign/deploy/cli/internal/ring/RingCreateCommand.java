@@ -62,6 +62,7 @@ final class RingCreateCommand implements Callable<Integer> {
             keys,
             people,
             this::keys,
+            Optional.empty(),
             spec.commandLine().getParseResult(),
             new Stages(/* verbose= */ true));
     if (ifMissing && !creation.runIfMissing()) {

@@ -31,6 +31,7 @@ import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.local.internal.SharedProcess;
 import io.countersign.protocol.engine.FastPrimitives;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.key.KeyType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -155,6 +156,7 @@ public final class UpCommand implements Callable<Integer> {
             keys,
             people,
             (keyType, bits) -> releases.keys(LocalPlan.MAIN, keyType, bits),
+            type.map(KeyType::parse),
             spec.commandLine().getParseResult(),
             stages);
     Optional<ProjectFiles> project = project(ring);
