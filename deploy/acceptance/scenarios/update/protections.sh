@@ -29,6 +29,9 @@ for line in "${advised[@]}"; do
   esac
 done
 
+# The comparison has stopped the grant of key main, so a second look advises its lock.
+says 0 'countersign key settings main --unlock request' cs ring protections
+finished key settings main --unlock request --yes
 eventually lacks_nothing
 [[ " $(names_of has) " == *' release-keys-locked '* ]] || fail "$(cat view.json)"
 [ "$(names_of unavailable)" = 'admin-key-without-dealer append-only-stores renewing-backups' ] || fail "$(cat view.json)"
@@ -43,5 +46,6 @@ must cs sign "$file" --key sshsig --as sshsig --wait "$limit"
 # The later steps sign under a grant, which a key that is always compared, or locked, does not take.
 approved key limits main --clear all --yes
 approved key settings main --unlock file --yes
+finished key unlock main
 approved request grant --key main --count 500 --valid-for 1d
 signs --grant

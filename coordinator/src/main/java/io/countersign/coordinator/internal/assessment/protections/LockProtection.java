@@ -57,9 +57,13 @@ final class LockProtection {
     if (FormatProtection.isChosenUnattended(ring, key)) {
       return Optional.of("its limits let it sign unattended");
     }
-    if (facts.reports().stream()
-        .flatMap(reports -> reports.oversight().grants().stream())
-        .anyMatch(grant -> grant.key().equals(key.name()))) {
+    var limits = ring.policy().limits(key.name());
+    boolean takesGrants =
+        FileLimits.of(limits).filter(one -> one.compare() == FileLimits.Compare.ALWAYS).isEmpty();
+    if (takesGrants
+        && facts.reports().stream()
+            .flatMap(reports -> reports.oversight().grants().stream())
+            .anyMatch(grant -> grant.key().equals(key.name()))) {
       return Optional.of("it signs under a grant");
     }
     if (ReshareOrder.holders(ring.configuration(), key.record()).stream()
@@ -67,7 +71,6 @@ final class LockProtection {
         .anyMatch(name -> ring.policy().kind(name) == AgentKind.MACHINE)) {
       return Optional.of("machines approve for it");
     }
-    var limits = ring.policy().limits(key.name());
     // FormatProtection's steps delete such a key, or take the purpose document from it.
     if (FileLimits.of(limits).isEmpty()
         && !FileLimits.canBeAdded(limits, key.record().purposes().names())) {

@@ -206,6 +206,16 @@ class RingProtectionsIT {
     staysUnlocked("under a grant");
   }
 
+  @Test
+  void aGrantThatTheComparisonHasStoppedExcusesNoLock() {
+    operator.handOver();
+    operator.people.upgrade(operator.ring, 6);
+    operator.reports.grant(TestRing.MAIN);
+    operator.limit(TestRing.MAIN, Map.of("--as", "raw", "--compare", "always"));
+
+    assertThat(operator.row(LOCKED).state()).isEqualTo(State.LACKS);
+  }
+
   @ParameterizedTest
   @CsvSource({"digests, CHOICE", "optional, CHOICE", "'', LACKS"})
   void onlyAComparisonThatWasChosenCountsAsUnattended(String compare, State state) {
