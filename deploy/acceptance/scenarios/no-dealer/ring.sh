@@ -16,6 +16,8 @@ approved member certificate amber --share swa --output share.pem
 must openssl verify -check_ss_sig -CAfile "$kept/certificates/swa.pem" "$kept"/certificates/*.pem cy.pem share.pem
 says 0 'Signature Algorithm: ED25519' openssl x509 -in cy.pem -noout -text
 
+# The console signs in several formats with this one key.
+approved key limits main --clear all --yes
 approved ring renew --all --days 900
 approved key settings main --unlock request
 soon 0 'key main, unlock request; locked (.*): amber, basalt, cobalt' cs status --all
