@@ -8,11 +8,12 @@ approvers='ada bo'
 # verifies_record FILE PUBLIC_KEY
 verifies_record() {
   local record
-  record=$(cat "$1")
+  # Consents may follow the JWS, each after a tilde.
+  record=$(cut -d"~" -f1 "$1")
   printf %s "${record%.*}" >record
   basenc -d --base64url <<<"${record##*.}==" >record.sig
   verifies_ed25519 record "$2"
-  must /usr/bin/python3 -c 'import jwt, sys; jwt.decode(sys.stdin.read().strip(), open(sys.argv[1]).read(), ["EdDSA"])' "$2" <"$1"
+  must /usr/bin/python3 -c 'import jwt, sys; jwt.decode(sys.stdin.read().strip(), open(sys.argv[1]).read(), ["EdDSA"])' "$2" <<<"$record"
 }
 # The records since the last call are signed by the admin key of that time.
 verify_new_records() {
