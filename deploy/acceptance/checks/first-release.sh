@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Four people and three empty hosts follow three-sites.md and sign-a-release-from-ci.md. act runs the workflow that the set-up has written,
 # and no file is edited. On the way, a wrong PIN and an unconfirmed store are named before any key is made, and Ada's command is killed and repeated.
+# No option asks for a protection, yet one person can pause the ring, and the release is signed while the serving coordinator's site is cut off.
 # Needs root, `.ci/install --full`, and `mvn -Pdist -DskipTests package`.
 # shellcheck disable=SC2034,SC2154 # The libraries set and read the variables.
 # shellcheck source=../library/sites.sh
@@ -42,6 +43,30 @@ set_up() {
   on user@ada 'countersign ring protections --format json' >"$work/protections"
   jq -e '[.protections[].state] | unique == ["has"]' "$work/protections" >/dev/null || fail "not every protection: $(cat "$work/protections")"
   stage "$(count_until 'approve IDS') commands and two rounds of approvals have set up the ring"
+}
+
+# as_person PERSON ARGUMENTS PATTERN: the command succeeds with their card, and prints this.
+as_person() {
+  in_terminal "$1" "countersign $2 --card $1.card --connection team.connection" "$work/said" || fail "exit $? of $1's '$2': $(cat "$work/said")"
+  has_line "$3" "$work/said" || fail "$1's '$2' does not say '$3': $(cat "$work/said")"
+}
+
+pause_and_resume() {
+  as_person dee 'pause --all --reason drill' '^stopped: '
+  expect 3 on user@ada 'date >paused.txt && countersign sign paused.txt --as openpgp --wait 0' >"$work/said" 2>&1
+  has_line 'dee paused' "$work/said" || fail "the refusal does not name the pause: $(cat "$work/said")"
+  as_person ben 'resume --all' '^still paused: '
+  as_person cy 'resume --all' '^resumed: '
+  stage "one person has paused the ring, and two have resumed it"
+}
+
+lose_serving_site() {
+  local lost others
+  lost=$(status | jq -er '.coordinator | rtrimstr("-coordinator")')
+  mapfile -t others < <(printf '%s\n' fra ams par | grep -vx "$lost")
+  host_cut "$lost"
+  await_up "${others[@]}"
+  stage "$lost, whose coordinator served, is cut off"
 }
 
 commit_files() {
@@ -112,9 +137,11 @@ prepare_hosts
 describe_ring
 join_after_mistakes
 set_up
+pause_and_resume
+lose_serving_site
 commit_files
 release
 check_release
-stage "the generated workflow has signed a release, and stock tools accept it"
+stage "the generated workflow has signed a release without that site, and stock tools accept it"
 prove_backup
 stage "custodians have proved a backup"

@@ -6,8 +6,9 @@ coordinators=3
 
 # Installs the package, gives each site a token, and starts the store's SSH server.
 prepare_hosts() {
-  local host
-  page_read <(sed -E "s,https://(github.com|downloads.example.org),$repository_host,; s/ring init .*/& --coordinators $coordinators/" "$guides/three-sites.md")
+  local host edits="s,https://(github.com|downloads.example.org),$repository_host,"
+  [ "$coordinators" = 3 ] || edits+="; s/ring init .*/& --coordinators $coordinators/"
+  page_read <(sed -E "$edits" "$guides/three-sites.md")
   page_read "$root/deploy/docs/setup/tokens.md"
   install_once fra ams par ada ben cy dee runner vault
   for host in fra ams par; do
