@@ -1,6 +1,10 @@
 # shellcheck shell=bash disable=SC2154
-# A refresh of a locked key files its own unlock request, and the new shares are locked too.
-approve "$(ask key refresh main)" ada fay
+# A refresh of a locked key comes with an unlock request. Once that is cancelled, it stands still and files another. The new shares are locked too.
+id=$(ask key refresh main)
+has said 'approving the change also unlocks key main'
+must cs request cancel "$(json '.requests[] | select(.name | startswith("unlock-for-record")).id' cs request list --key main --state open | jq -r .)"
+approve "$id" ada fay
+soon 0 'resharing of key main' cs status
 soon 5 'must unlock it' cs key refresh main --wait 3
 id=$(grep -oE 'unlock it: request [0-9a-f]{64}' said | tail -n 1 | cut -d' ' -f4)
 soon '[12]' "resharing of key main: stands still.*countersign key unlock main" cs doctor
