@@ -2,7 +2,7 @@
 # The steps of checks/tokens-at-sites.sh.
 site_nodes=/var/lib/countersign/rings/team/nodes
 
-# sign_with_both FILE: main is locked by cards, and release only by the tokens.
+# sign_with_both FILE: main is unlocked after each start, and release by each request's approvals.
 sign_with_both() {
   typed ada "echo $1 >$1 && countersign sign $1 --key main && $(openssl_check "$1")"
   sign_with_further_key "$1-release"
