@@ -90,7 +90,7 @@ cs() {
 }
 # test_program CLASS ARGUMENT...: runs a main class of the tests, named without io.countersign.
 test_program() {
-  java "${late_jit[@]}" -Xmx256m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED "-XX:SharedArchiveFile=$root/deploy/target/countersign.jsa" \
+  java "${late_jit[@]}" -Xmx256m -XX:+UseSerialGC "-XX:SharedArchiveFile=$root/deploy/target/countersign.jsa" \
     -cp "$(product_path):$(test_classpath)" "io.countersign.$1" "${@:2}"
 }
 # node_packages DIRECTORY: installs those of its lock file.
