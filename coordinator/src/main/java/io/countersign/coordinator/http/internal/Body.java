@@ -57,7 +57,7 @@ public record Body(OptionalLong length, BodySource source) {
 
   private static BodyException asBodyException(@Nullable Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause instanceof BodyException known ? known : new BodyException(Reason.BROKEN);
+    return cause instanceof BodyException known ? known : new BodyException(Reason.CUT_OFF);
   }
 
   /** Takes pieces until the last. Memory grows as they arrive, and not by the declared length. */
@@ -173,7 +173,7 @@ public record Body(OptionalLong length, BodySource source) {
           failure = asBodyException(e.getCause());
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
-          failure = new BodyException(Reason.BROKEN);
+          failure = new BodyException(Reason.CUT_OFF);
         }
       }
       throw failure;

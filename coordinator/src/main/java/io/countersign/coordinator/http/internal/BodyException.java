@@ -2,7 +2,7 @@ package io.countersign.coordinator.http.internal;
 
 import java.io.IOException;
 
-/** Thrown if the {@link Body} of an HTTP request is too large, too slow or malformed. */
+/** Thrown if the {@link Body} of an HTTP request is too large, too slow, malformed or cut off. */
 public final class BodyException extends IOException {
   private static final long serialVersionUID = 1L;
 
@@ -10,8 +10,12 @@ public final class BodyException extends IOException {
   public enum Reason {
     TOO_LARGE,
     TOO_SLOW,
-    /** Its chunks or trailer are malformed or over their limits, or its connection has ended. */
-    BROKEN
+    /**
+     * Its chunks or trailer are malformed or over their limits, or the caller has ended it early.
+     */
+    BROKEN,
+    /** It could not be read for a cause other than the caller, as when the listener closes. */
+    CUT_OFF
   }
 
   private final Reason reason;

@@ -59,8 +59,23 @@ final class Exchange {
             : OptionalLong.of(Math.max(0, in.getLength()));
     this.arriving =
         new NetworkSource(
-            in, length.orElse(-1) == 0, in.getComponents().getExecutor(), socket::progressed);
+            in,
+            length.orElse(-1) == 0,
+            in.getComponents().getExecutor(),
+            socket::progressed,
+            this::isListening);
     this.body = new Body(length, arriving);
+  }
+
+  private boolean isListening() {
+    return connection.getConnector().getServer().isRunning();
+  }
+
+  /** A listener that is closing causes failures itself, so it tells the caller to try again. */
+  private Reply refusal(int status, String reason) {
+    return isListening()
+        ? service.refusal(status, reason)
+        : service.refusal(HttpStatus.SERVICE_UNAVAILABLE_503, "the server is stopping: try again");
   }
 
   /** Sends the service's error reply for a request that Jetty could not parse. */
@@ -72,7 +87,7 @@ final class Exchange {
               connection.headLimits();
           default -> Objects.toString(in.getAttribute(ErrorHandler.ERROR_MESSAGE), "");
         };
-    Reply refusal = service.refusal(status, reason);
+    Reply refusal = refusal(status, reason);
     connection.afterParsing(() -> ReplySender.send(refusal, in.getMethod(), out, done));
   }
 
@@ -130,7 +145,7 @@ final class Exchange {
 
   private Reply failed(Throwable failure) {
     LoggerFactory.getLogger(WebListener.class).error("a request could not be answered", failure);
-    return service.refusal(HttpStatus.INTERNAL_SERVER_ERROR_500, "see the server's log");
+    return refusal(HttpStatus.INTERNAL_SERVER_ERROR_500, "see the server's log");
   }
 
   /**

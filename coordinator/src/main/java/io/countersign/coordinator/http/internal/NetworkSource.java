@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.util.BufferUtil;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,7 @@ final class NetworkSource implements BodySource {
   private final Content.Source source;
   private final Runnable onProgress;
   private final Executor threads;
+  private final BooleanSupplier listening;
   private State state;
   private long piecesRequested;
 
@@ -37,8 +40,15 @@ final class NetworkSource implements BodySource {
    * Creates the source of one request's body.
    *
    * @param onProgress runs after each piece
+   * @param listening false once the listener is closing
    */
-  NetworkSource(Content.Source source, boolean empty, Executor threads, Runnable onProgress) {
+  NetworkSource(
+      Content.Source source,
+      boolean empty,
+      Executor threads,
+      Runnable onProgress,
+      BooleanSupplier listening) {
+    this.listening = listening;
     this.threads = threads;
     this.source = source;
     this.onProgress = onProgress;
@@ -78,7 +88,7 @@ final class NetworkSource implements BodySource {
   private synchronized @Nullable ByteBuffer readOrAwait(Runnable onArrival) throws BodyException {
     while (state != State.ENDED) {
       if (state == State.CLOSED) {
-        throw new BodyException(Reason.BROKEN);
+        throw new BodyException(Reason.CUT_OFF);
       }
       Content.Chunk chunk = source.read();
       if (chunk == null) {
@@ -88,8 +98,7 @@ final class NetworkSource implements BodySource {
       }
       if (Content.Chunk.isFailure(chunk)) {
         state = State.CLOSED;
-        boolean silent = chunk.getFailure() instanceof TimeoutException;
-        throw new BodyException(silent ? Reason.TOO_SLOW : Reason.BROKEN);
+        throw new BodyException(reasonFor(chunk.getFailure()));
       }
       ByteBuffer bytes = ByteBuffer.wrap(BufferUtil.toArray(chunk.getByteBuffer()));
       chunk.release();
@@ -100,6 +109,18 @@ final class NetworkSource implements BodySource {
       }
     }
     return BufferUtil.EMPTY_BUFFER;
+  }
+
+  /** Blames the caller only if Jetty's parser did, and not while the listener ends connections. */
+  private Reason reasonFor(Throwable failure) {
+    if (!listening.getAsBoolean()) {
+      return Reason.CUT_OFF;
+    }
+    return switch (failure) {
+      case TimeoutException _ -> Reason.TOO_SLOW;
+      case HttpException _ -> Reason.BROKEN;
+      default -> Reason.CUT_OFF;
+    };
   }
 
   /** Ends all reading, and returns the state before. */

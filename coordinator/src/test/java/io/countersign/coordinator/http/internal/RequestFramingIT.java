@@ -134,4 +134,16 @@ class RequestFramingIT {
   void aBrokenCharacterHidesNoEndOfATrailer() throws IOException {
     assertThat(statuses(CHUNKED + "0\r\nA: \u00e2\r\n\r\n" + LAST)).containsExactly("200", "200");
   }
+
+  @Test
+  void aListenerThatClosesDoesNotBlameTheCallerForTheRestOfABody() throws Exception {
+    for (String begun : List.of(POST + "Content-Length: 9\r\n\r\nab", CHUNKED + "2\r\nab\r\n")) {
+      Socket socket;
+      try (var closing = new TestListener(TestListener.LIMITS, WebListener.Fairness.none())) {
+        socket = closing.send("127.0.0.1", begun);
+        closing.reading.acquire();
+      }
+      assertThat(TestListener.statuses(socket)).isSubsetOf("503");
+    }
+  }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
 
 /**
@@ -28,6 +29,9 @@ final class TestListener implements WebListener.Service, AutoCloseable {
   private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] (\\d{3})");
 
   private final WebListener listener;
+
+  /** Has a permit for each body that the listener has begun to read. */
+  final Semaphore reading = new Semaphore(0);
 
   /** Runs on the listener's thread, before it answers with the status 400. */
   volatile Runnable beforeBadRequest = () -> {};
@@ -46,10 +50,10 @@ final class TestListener implements WebListener.Service, AutoCloseable {
     }
     String who = Thread.currentThread().getName() + " " + request.peer().address().getHostAddress();
     Duration time = request.path().equals("/hurried") ? Duration.ofMillis(200) : PATIENCE;
-    return request
-        .body()
-        .read(BODY_BYTES, time)
-        .handle((body, failure) -> failure == null ? refusal(200, who) : unread(failure));
+    CompletableFuture<byte[]> arriving = request.body().read(BODY_BYTES, time);
+    reading.release();
+    return arriving.handle(
+        (body, failure) -> failure == null ? refusal(200, who) : unread(failure));
   }
 
   private Reply unread(Throwable failure) {
@@ -57,6 +61,7 @@ final class TestListener implements WebListener.Service, AutoCloseable {
       case TOO_LARGE -> refusal(413, "too large");
       case TOO_SLOW -> refusal(408, "too slow");
       case BROKEN -> refusal(400, "broken");
+      case CUT_OFF -> refusal(503, "cut off");
     };
   }
 

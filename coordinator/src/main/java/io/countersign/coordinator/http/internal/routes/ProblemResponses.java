@@ -46,6 +46,7 @@ record ProblemResponses(ActorRef<CoordinatorCommand> coordinator, BodyReader bod
       return switch (unread.reason()) {
         case TOO_LARGE -> bodies.tooLarge();
         case TOO_SLOW -> bodies.tooSlow();
+        case CUT_OFF -> Problem.timeout();
         case BROKEN ->
             Problem.badRequest(
                 "the body cannot be read: it ends early, or its chunks or trailer are malformed or too long");

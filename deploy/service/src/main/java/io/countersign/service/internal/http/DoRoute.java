@@ -2,6 +2,7 @@ package io.countersign.service.internal.http;
 
 import io.countersign.client.internal.CallProof;
 import io.countersign.coordinator.http.internal.Body;
+import io.countersign.coordinator.http.internal.BodyException;
 import io.countersign.coordinator.http.internal.BodySource;
 import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.coordinator.http.internal.Request;
@@ -277,7 +278,10 @@ final class DoRoute implements DirectRoute {
       BiFunction<byte[], @Nullable Throwable, byte[]> checked =
           (bytes, failure) -> {
             if (failure != null) {
-              throw request.body().length().isEmpty() ? tooLarge() : incomplete();
+              boolean large =
+                  failure instanceof BodyException unread
+                      && unread.reason() == BodyException.Reason.TOO_LARGE;
+              throw large ? tooLarge() : incomplete();
             }
             return bytes;
           };
