@@ -93,7 +93,7 @@ final class Queries {
   StatusView status(String requester) {
     return node.statusViews.of(
         node.board.latest(),
-        node.index.open(),
+        node.board.isServing() && node.index.isRecovered() ? node.index.open() : StatusView.UNKNOWN,
         node.index.views(requester, StatusViews.REQUESTS_MAX));
   }
 

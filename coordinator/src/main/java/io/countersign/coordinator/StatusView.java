@@ -11,7 +11,7 @@ import java.util.List;
  * @param halted why the coordinator is halted, such as {@code its log cannot be written (No space
  *     left on device)}; empty otherwise
  * @param time seconds since 1970
- * @param open number of open requests
+ * @param open number of open requests, or {@link #UNKNOWN} while the coordinator reads its journal
  * @param requests the caller's requests, newest first, at most 100
  */
 public record StatusView(
@@ -25,6 +25,9 @@ public record StatusView(
     List<KeyView> keys,
     int open,
     List<RequestView> requests) {
+  /** The value of a number that the coordinator does not know yet. */
+  public static final int UNKNOWN = -1;
+
   /** Returns a copy that reports the coordinator as halted. */
   public StatusView halted(String reason) {
     return new StatusView(

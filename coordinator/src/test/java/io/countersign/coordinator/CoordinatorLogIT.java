@@ -140,6 +140,19 @@ class CoordinatorLogIT {
   }
 
   @Test
+  void aCoordinatorThatHasJustStartedCountsEveryOpenRequestOrNone() throws Exception {
+    net.agentsSilent(true);
+    try (TestCoordinator first = start()) {
+      for (int i = 0; i < 20; i++) {
+        first.submit(request(), DOCUMENT);
+      }
+    }
+    try (TestCoordinator next = start()) {
+      assertThat(next.status().open()).isIn(StatusView.UNKNOWN, 20);
+    }
+  }
+
+  @Test
   void aRequestIsNotAcceptedWhileItsRecordCannotBeWrittenAndTheCoordinatorStops() throws Exception {
     ConcurrentLinkedQueue<WireMessage> asked = new ConcurrentLinkedQueue<>();
     SignedRequest request = request();

@@ -183,7 +183,7 @@ final class Metrics {
         gauge(
             "countersign_requests_open",
             "Open requests.",
-            List.of(status),
+            status.open() == StatusView.UNKNOWN ? List.<StatusView>of() : List.of(status),
             view -> Labels.EMPTY,
             StatusView::open));
     all.add(

@@ -208,7 +208,10 @@ final class StatusSummary {
 
   private static List<String> requests(StatusView status) {
     return Stream.concat(
-            Stream.of(status.open() + " open"),
+            Stream.of(
+                status.open() == StatusView.UNKNOWN
+                    ? "unknown: the coordinator has not read all of its journal"
+                    : status.open() + " open"),
             status.requests().stream()
                 .filter(request -> !request.over())
                 .limit(REQUESTS_SHOWN)

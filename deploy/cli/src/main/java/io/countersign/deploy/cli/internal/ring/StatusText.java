@@ -78,7 +78,9 @@ final class StatusText {
                     Collectors.mapping(StatusText::request, Collectors.toList())));
     section(
         lines,
-        "your open requests, of %d in the ring".formatted(found.status().open()),
+        found.status().open() == StatusView.UNKNOWN
+            ? "your open requests, of an unknown number in the ring"
+            : "your open requests, of %d in the ring".formatted(found.status().open()),
         ended.getOrDefault(false, List.of()));
     section(lines, "your ended requests", ended.getOrDefault(true, List.of()));
     return lines;
