@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.PathMatcher;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -40,13 +39,17 @@ final class ListPattern {
    * @param segments the rest, which {@code matcher} matches
    */
   private record Glob(
-      Path start, List<String> segments, PathMatcher matcher, List<Braces.Choice> choices) {
+      Path start, List<String> segments, Wildcards matcher, List<Braces.Choice> choices) {
     boolean matches(Path relative) {
       String text = SignedPath.composed(relative.toString());
       Path path = text.equals(relative.toString()) ? relative : Path.of(text);
       return start.toString().isEmpty()
-          ? matcher.matches(path)
-          : path.startsWith(start) && matcher.matches(start.relativize(path));
+          ? matchesRest(path)
+          : path.startsWith(start) && matchesRest(start.relativize(path));
+    }
+
+    private boolean matchesRest(Path rest) {
+      return matcher.matches(rest.toString().replace(rest.getFileSystem().getSeparator(), "/"));
     }
   }
 
@@ -73,12 +76,11 @@ final class ListPattern {
             .takeWhile(step -> !SPECIAL.matcher(step).find())
             .toList();
     List<String> segments = all.subList(fixed.size(), all.size());
-    // Unlike a shell's, Java's **/ needs at least one directory.
-    String glob = String.join("/", segments).replace("**/", "{**/,}");
+
     return new Glob(
         Path.of(String.join("/", fixed)),
         segments,
-        list.from().getFileSystem().getPathMatcher("glob:" + glob),
+        new Wildcards(String.join("/", segments)),
         expansion.choices());
   }
 

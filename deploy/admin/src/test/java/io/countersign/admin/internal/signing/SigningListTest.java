@@ -63,6 +63,14 @@ class SigningListTest {
   }
 
   @Test
+  void aPatternWithManyStarsIsMatchedAtOnce() throws IOException {
+    create("a".repeat(100));
+
+    assertThatThrownBy(() -> results("out", "{ files = \"" + "*a".repeat(25) + "*b\", key = a }"))
+        .hasMessageContaining("matches no file");
+  }
+
+  @Test
   void resultsKeepTheirDirectoriesAndAreSortedByKeyAndPath() throws IOException {
     String rules =
         """
