@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.Optional;
 
 /** The policy of a trial, in which {@link #USER} may do everything that the rules offer. */
 public final class ExamplePolicy {
@@ -23,9 +24,16 @@ public final class ExamplePolicy {
     }
   }
 
-  /** Returns the text in which a requester of the ring also has the roles of {@link #USER}. */
-  public static String text(String domain, String ringKey, String requester) {
-    String text = text(domain, ringKey);
+  /**
+   * Returns the text in which a requester of the ring also has the roles of {@link #USER}.
+   *
+   * @param ringKey empty if the service may use no key of the ring; that rule is then a comment
+   */
+  public static String text(String domain, Optional<String> ringKey, String requester) {
+    String text = text(domain, ringKey.orElse("KEY"));
+    if (ringKey.isEmpty()) {
+      text = text.replaceFirst("(?m)^  (.*)\n  (.*ring-key = )", "  # $1\n  # $2");
+    }
     int roles = text.indexOf("\nroles {");
     return text.substring(0, roles)
         + text.substring(roles).replace(USER, USER + "\", \"ring:" + requester);

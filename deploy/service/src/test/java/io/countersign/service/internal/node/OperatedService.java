@@ -149,7 +149,7 @@ public final class OperatedService implements AutoCloseable {
   public void adopt(int serial, String auditors, String more)
       throws IOException, InterruptedException {
     String text =
-        ExamplePolicy.text("trial", "main", TestRing.REQUESTER)
+        ExamplePolicy.text("trial", Optional.of("main"), TestRing.REQUESTER)
                 .replaceFirst("(?m)^serial *= 1", "serial = " + serial)
                 .replaceFirst("(?m)^ *invoices *\\{", "$0 importable = true,")
                 .replaceFirst("(?m)^ *auditor *= .*", "  auditor = [" + auditors + "]")

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -164,6 +165,10 @@ class PolicyTest {
   @Test
   void outputThatNobodyCanOpenIsAWarning() {
     assertThat(Consistency.warnings(PolicyReader.parse(ExamplePolicy.text("a", "b")))).isEmpty();
+    String keyless = ExamplePolicy.text("a", Optional.empty(), "operator");
+    assertThat(Consistency.warnings(PolicyReader.parse(keyless))).isEmpty();
+    assertThat(keyless.lines().filter(line -> line.contains("ring-key")))
+        .containsExactly("  #   ring-key = KEY, mechanism = RS256 }");
     String text = TEXT.replace("invoice, label = invoices", "invoice, label = other");
     assertThat(Consistency.warnings(PolicyReader.parse(text)))
         .containsExactly(

@@ -67,9 +67,7 @@ public final class LocalService {
     try (RingUpdater updater =
         RingUpdater.open(folder, ChangeSettings.waiting(wait), here.listener())) {
       Ring now = updater.ring();
-      ServiceSettings service =
-          ServiceSettings.withKeys(
-              ServiceSettings.hasKey(now, LocalPlan.MAIN) ? List.of(LocalPlan.MAIN) : List.of());
+      ServiceSettings service = ServiceSettings.withKeys(ringKey(now).stream().toList());
       List<JoinRequest> requests =
           List.of(Handover.localRequest(now, here.home(), NODE, Role.SERVICE));
       createUser();
@@ -87,6 +85,11 @@ public final class LocalService {
     }
   }
 
+  /** Returns the key that the service may sign with. A ring that was made for formats has none. */
+  private static Optional<String> ringKey(Ring ring) {
+    return Optional.of(LocalPlan.MAIN).filter(key -> ServiceSettings.hasKey(ring, key));
+  }
+
   /** Gives a domain the example policy, unless it has one. */
   private Services.Domain withPolicy(Services.Domain domain, RingUpdater updater)
       throws IOException, InterruptedException {
@@ -94,7 +97,8 @@ public final class LocalService {
       return domain;
     }
     String text =
-        ExamplePolicy.text(domain.name(), LocalPlan.MAIN, updater.session().config().requester());
+        ExamplePolicy.text(
+            domain.name(), ringKey(updater.ring()), updater.session().config().requester());
     if (Files.notExists(policyFile())) {
       PrivateFiles.create(policyFile(), text);
     }
