@@ -189,9 +189,16 @@ public final class UpCommand implements Callable<Integer> {
           created || (trial.isPresent() && Files.notExists(PeopleOptions.connection(options)))
               ? people.introduce(session, options, project.isPresent())
               : PeopleOptions.Introduction.NONE;
+
       OtherMachines others = OtherMachines.of(ring, session.ring());
       Readiness readiness = new Readiness(session.api()::status, stages::detail, others);
-      StatusView status = new RingStart(ring, Console::say).await(readiness::await, wait);
+      StatusView status;
+      try {
+        status = new RingStart(ring, Console::say).await(readiness::await, wait);
+      } catch (IOException | RuntimeException e) {
+        next.cards().forEach(Console::say); // The ring exists by now, so no later run prints them.
+        throw e;
+      }
       stages.finish();
       Console.say("ring " + options.ring() + " is up");
       Optional<String> shared = SharedProcess.notice(ring);
