@@ -6,6 +6,7 @@ import io.countersign.client.internal.Grants;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.PreparedRequest;
+import io.countersign.client.internal.Refusals;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.client.internal.SigningOperation;
 import io.countersign.client.internal.StagedFile;
@@ -20,6 +21,7 @@ import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PushbackInputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -30,6 +32,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * A requester's connection to a ring. It trusts only the configuration record that {@code
@@ -119,13 +122,33 @@ public final class CountersignClient implements AutoCloseable {
       String key, String name, InputStream document, SignatureAlgorithm algorithm, Duration wait)
       throws IOException, InterruptedException {
     var _ = typeOf(key); // An unknown key fails before the document is read.
-    DocumentDigests read = DocumentDigests.read(document, RawSubject.hashes(algorithm));
+    DocumentDigests read =
+        DocumentDigests.read(withinLimit(key, document), RawSubject.hashes(algorithm));
     return access.refreshAndSign(
         key,
         () -> toBeSigned(key, name, algorithm, read),
         SigningOptions.DEFAULT,
         wait,
         seen -> {});
+  }
+
+  /** Returns the document, and refuses one that is too large for the key without reading it all. */
+  private InputStream withinLimit(String key, InputStream document)
+      throws IOException, InterruptedException {
+    OptionalInt limit = SigningRule.sizeLimit(access.keySet(key).record());
+    if (limit.isEmpty()) {
+      return document;
+    }
+    byte[] head = document.readNBytes(limit.getAsInt() + 1);
+    if (head.length > limit.getAsInt()) {
+      access.refresh(); // A newer record may have raised the limit.
+      if (SigningRule.sizeLimit(access.keySet(key).record()).equals(limit)) {
+        throw Refusals.of(SigningRule.tooLarge(access.keySet(key).record()));
+      }
+    }
+    PushbackInputStream whole = new PushbackInputStream(document, head.length + 1);
+    whole.unread(head);
+    return whole;
   }
 
   /** A key keeps its type, so only an unknown key needs newer records. */

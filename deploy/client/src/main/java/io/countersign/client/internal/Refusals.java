@@ -3,12 +3,12 @@ package io.countersign.client.internal;
 import io.countersign.client.ClientException;
 
 /** Refusals that the client foresees, in the form that a coordinator gives them. */
-final class Refusals {
+public final class Refusals {
   static final int STATUS = 422;
 
   private Refusals() {}
 
-  static ClientException of(String detail) {
+  public static ClientException of(String detail) {
     return new ClientException("refused", STATUS, detail);
   }
 }

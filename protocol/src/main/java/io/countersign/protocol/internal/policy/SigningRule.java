@@ -26,6 +26,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Wire;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -327,6 +328,27 @@ public final class SigningRule {
         .formatted(key);
   }
 
+  /**
+   * Returns the size of the largest file that a key signs as it is, so that a client need not read
+   * a larger one; empty if it signs a file's digest.
+   */
+  public static OptionalInt sizeLimit(KeyRecord key) {
+    if (KeyType.of(key).signsDigest()
+        && key.signsAnything()
+        && RequestKind.of(purposeFor(key, Optional.empty())) == RequestKind.DOCUMENT) {
+      return OptionalInt.empty();
+    }
+    return OptionalInt.of(
+        hasPurpose(key, ContentKind.CRL.purpose()) ? LargeContent.MAX_BYTES : Wire.MAX_CONTENT);
+  }
+
+  /** Returns the reason why a key refuses a file over its {@link #sizeLimit}. */
+  public static String tooLarge(KeyRecord key) {
+    return KeyType.of(key).signsDigest()
+        ? needsContent(key, purposeFor(key, Optional.empty()), /* large= */ true)
+        : needsMessage(key.name());
+  }
+
   private static Optional<Violation> checkWithoutContent(KeyRecord key, SigningRequest request) {
     if (!KeyType.of(key).signsDigest()) {
       return violation(Reason.DIGEST, needsMessage(key.name()));
@@ -345,18 +367,25 @@ public final class SigningRule {
                   ? "; a file over " + most + " is sent by its digest: update the client"
                   : ""));
     }
-    if (allowed) {
-      return Optional.empty();
-    }
+    return allowed
+        ? Optional.empty()
+        : violation(Reason.DIGEST, needsContent(key, request.purpose(), large));
+  }
+
+  private static String needsContent(KeyRecord key, String purpose, boolean large) {
+    int limit = LargeContent.limit(purpose);
     String cause =
         "key %s signs only content that its devices can inspect, %s"
-            .formatted(key.name(), large ? "at most " + most : "never a digest alone");
+            .formatted(
+                key.name(), large ? "at most " + (limit >> 20) + " MiB" : "never a digest alone");
     if (large && limit < LargeContent.MAX_BYTES && hasPurpose(key, ContentKind.CRL.purpose())) {
       cause += ", or 8 MiB for a TBSCertList in DER";
     }
-    return violation(
-        Reason.DIGEST,
-        document ? cause + "; " + lifting(key) : cause + "; use a key of purpose document");
+    return cause
+        + "; "
+        + (RequestKind.of(purpose) == RequestKind.DOCUMENT
+            ? lifting(key)
+            : "use a key of purpose document");
   }
 
   private static Optional<Violation> checkDocument(

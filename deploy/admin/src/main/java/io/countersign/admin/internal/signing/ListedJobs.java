@@ -217,7 +217,7 @@ final class ListedJobs {
     String name = item.input().toString();
     if (rule.format().isEmpty()) {
       DocumentSource source = new DocumentSource(item.input().toAbsolutePath().toString());
-      Document read = source.read(RawSubject.hashes(algorithm));
+      Document read = RawJob.read(source, key.record(), algorithm);
       ToBeSigned bytes =
           RawJob.toBeSigned(key, source.name(), read, algorithm, read.size() <= ENCLOSED_BYTES);
       if (files.list().signedPaths()) {

@@ -11,6 +11,8 @@ import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.Reply;
 import io.countersign.client.internal.formats.RawSubject;
 import io.countersign.deploy.client.Document;
+import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
@@ -18,12 +20,15 @@ import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * A raw RSA signature in a batch or under a grant.
@@ -58,6 +63,32 @@ public record RawJob(
     }
     ToBeSigned digest = BatchItems.withContent(document, Optional.empty());
     return new RawJob(session, key, name, digest, target, Optional.of(source));
+  }
+
+  /**
+   * Reads a document for a raw signature.
+   *
+   * @throws AdminException if it is too large for the key. Such a file is not read, and a pipe only
+   *     up to the limit
+   */
+  public static Document read(DocumentSource source, KeyRecord key, SignatureAlgorithm algorithm)
+      throws IOException {
+    OptionalInt limit = SigningRule.sizeLimit(key);
+    if (limit.isEmpty()) {
+      return source.read(RawSubject.hashes(algorithm));
+    }
+    if (!source.hasName()
+        || !Files.isRegularFile(source.path())
+        || Files.size(source.path()) <= limit.getAsInt()) {
+      try (InputStream in = source.open()) {
+        byte[] bytes = in.readNBytes(limit.getAsInt() + 1);
+        if (bytes.length <= limit.getAsInt()) {
+          return Document.read(new ByteArrayInputStream(bytes), RawSubject.hashes(algorithm));
+        }
+      }
+    }
+    throw new AdminException(
+        Reason.REFUSED, SafeText.line(source.name()) + ": " + SigningRule.tooLarge(key));
   }
 
   /**

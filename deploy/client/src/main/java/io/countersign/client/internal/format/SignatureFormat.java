@@ -80,6 +80,13 @@ public interface SignatureFormat {
    */
   default void rehearse(Path input, FormatOptions options, Path folder) throws IOException {}
 
+  /**
+   * Checks an input's size, before anything reads the input.
+   *
+   * @throws FormatException if the format holds no file so large
+   */
+  default void requireSize(Path input) throws IOException {}
+
   /** Writes the result. The input and the options are those of {@link #prepare}. */
   void attach(
       Path input, FormatOptions options, Prepared prepared, Octets signature, OutputStream out)

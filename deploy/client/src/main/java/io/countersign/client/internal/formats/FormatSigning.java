@@ -101,6 +101,7 @@ public final class FormatSigning {
 
   private FileDigest digest() throws IOException {
     if (digest == null) {
+      format.requireSize(input);
       digest = FileDigest.start(input);
     }
     return digest;

@@ -138,10 +138,15 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
         file, terms, terms.parameter(CERTIFICATES).isPresent() ? enclosedChain(terms) : List.of());
   }
 
-  private static Derived derive(Path input, Terms terms, List<Base64> chain) throws IOException {
+  @Override
+  public void requireSize(Path input) throws IOException {
     if (Files.size(input) > Wire.MAX_CONTENT) {
       throw tooLarge();
     }
+  }
+
+  private Derived derive(Path input, Terms terms, List<Base64> chain) throws IOException {
+    requireSize(input);
     byte[] payload = Files.readAllBytes(input);
     if (payload.length == 0) {
       throw new FormatException("the file is empty, and a JWS without a payload means detached");

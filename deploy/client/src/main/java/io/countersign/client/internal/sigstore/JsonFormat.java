@@ -119,8 +119,13 @@ abstract class JsonFormat implements SignatureFormat, RebuiltInput {
     return describe(signingInput).isPresent();
   }
 
-  byte[] read(Path file) throws IOException {
+  @Override
+  public void requireSize(Path file) throws IOException {
     require(Files.size(file) <= maxBytes, "it has over " + maxBytes / MIB + " MiB");
+  }
+
+  byte[] read(Path file) throws IOException {
+    requireSize(file);
     return head(file, maxBytes);
   }
 
