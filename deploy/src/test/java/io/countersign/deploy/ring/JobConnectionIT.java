@@ -11,6 +11,7 @@ import io.countersign.admin.internal.signing.ListSigning;
 import io.countersign.admin.internal.signing.ListedFiles;
 import io.countersign.admin.internal.signing.SigningList;
 import io.countersign.client.SigningOptions;
+import io.countersign.client.internal.Patience;
 import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.coordinator.http.internal.Request;
 import io.countersign.deploy.config.ClientConfig;
@@ -145,6 +146,7 @@ class JobConnectionIT {
         Optional.of(folder.resolve("token")),
         Map.of(),
         ring -> TestRing.MAIN,
-        Listener.SILENT);
+        Listener.SILENT,
+        new Patience(Duration.ZERO, line -> {}));
   }
 }

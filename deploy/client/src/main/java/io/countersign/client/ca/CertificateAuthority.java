@@ -95,7 +95,12 @@ public final class CertificateAuthority implements AutoCloseable {
    */
   public static CertificateAuthority open(Path clientConf, String key)
       throws IOException, InterruptedException {
-    RingAccess access = RingAccess.open(clientConf);
+    return open(RingAccess.open(clientConf), key);
+  }
+
+  /** Takes over the access, and closes it on failure. */
+  static CertificateAuthority open(RingAccess access, String key)
+      throws IOException, InterruptedException {
     try {
       access.refresh();
       return new CertificateAuthority(

@@ -6,7 +6,9 @@ import io.countersign.client.ca.internal.ChainMemory;
 import io.countersign.client.ca.internal.Drafts;
 import io.countersign.client.ca.internal.PkiFile;
 import io.countersign.client.internal.Answer;
+import io.countersign.client.internal.Patience;
 import io.countersign.client.internal.PendingFile;
+import io.countersign.client.internal.RingAccess;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
@@ -124,5 +126,13 @@ final class OwnDrafts implements Drafts {
     private static IllegalStateException noRequester() {
       return new IllegalStateException("this authority has no requester, and can only read");
     }
+  }
+
+  @Override
+  public CertificateAuthority open(Path clientConf, String key, Patience patience)
+      throws IOException, InterruptedException {
+    RingAccess access = RingAccess.open(clientConf);
+    access.coordinators().waitBy(patience);
+    return CertificateAuthority.open(access, key);
   }
 }

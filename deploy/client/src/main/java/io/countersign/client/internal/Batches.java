@@ -55,9 +55,6 @@ public final class Batches {
   /** A longer document takes one of the few uploads that a coordinator allows a requester. */
   static final int SHORT_BYTES = 8 * 1024;
 
-  /** An approved batch needs no people, so each entry gets at least this long. */
-  private static final Duration ENTRY_WAIT = Duration.ofSeconds(15);
-
   /** The list is part of each entry's evidence, so it encloses little text. */
   private static final int MOST_TEXT_BYTES = 16 * 1024;
 
@@ -312,9 +309,10 @@ public final class Batches {
       throws InterruptedException {
     Mandate mandate = mandate(parent, items.listed());
     int count = items.stored().size();
-    Instant deadline = Instant.now().plus(wait);
+    Duration allowed = access.coordinators().allow(wait);
+    Instant deadline = Instant.now().plus(allowed);
     Answer batch =
-        access.submitter().send(parent, Optional.of(mandate.content()), Map.of(), wait, seen);
+        access.submitter().send(parent, Optional.of(mandate.content()), Map.of(), allowed, seen);
     if (!Submitter.isApproved(batch) && !batch.status().state().equals("completed")) {
       return new Result(batch, Collections.nCopies(count, Optional.empty()));
     }
@@ -374,7 +372,8 @@ public final class Batches {
       ToBeSigned item = items.restored(slot).toBeSigned();
       SignedRequest use = access.pending().sign(request(slot, item));
       Duration left = Duration.between(Instant.now(), deadline);
-      Duration wait = stalled.get() ? Duration.ZERO : Collections.max(List.of(left, ENTRY_WAIT));
+      Duration wait =
+          stalled.get() ? Duration.ZERO : Collections.max(List.of(left, Submitter.ENTRY_WAIT));
       String id = mandate.parent().id().hex();
       try {
         Answer answer = access.submitter().sendEntry(use, item.content(), id, slot, wait);

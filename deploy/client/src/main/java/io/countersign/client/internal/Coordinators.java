@@ -1,6 +1,7 @@
 package io.countersign.client.internal;
 
 import io.countersign.client.ClientException;
+import io.countersign.client.internal.Patience.Need;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.net.http.HttpRequest;
@@ -9,7 +10,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * goes to the next, so every call must be idempotent. Safe for concurrent use.
  */
 public final class Coordinators {
-  /** Long enough for a standby to take over. */
-  private static final Duration FAILOVER = Duration.ofSeconds(15);
 
   /** Only a large CRL makes a longer body. It gets more time, to cross a slow link. */
   private static final int LARGE_BODY = 2 * 1024 * 1024;
@@ -31,11 +30,13 @@ public final class Coordinators {
   static final Pattern CLOSED =
       Pattern.compile("EOF reached|received no bytes|closed locally|Connection reset|Broken pipe");
 
-  private static final long PAUSE_MILLIS = 200;
+  private static final Duration PAUSE = Duration.ofMillis(200);
   private static final List<String> TRY_NEXT = List.of("standby", "timeout", "journal-unwritable");
 
   private volatile List<CoordinatorConnection> connections;
   private volatile int current;
+  private volatile Optional<Patience> patience = Optional.empty();
+  private final Need need;
 
   /** One or more exchanges that must all go to the same coordinator. */
   @FunctionalInterface
@@ -45,6 +46,11 @@ public final class Coordinators {
 
   /** Begins after those that were passed over, because a lost site costs a whole timeout. */
   public Coordinators(List<CoordinatorConnection> connections) {
+    this(connections, Need.REQUIRED);
+  }
+
+  private Coordinators(List<CoordinatorConnection> connections, Need need) {
+    this.need = need;
     this.connections = List.copyOf(connections);
     this.current =
         (int) connections.stream().takeWhile(CoordinatorConnection::wasPassedOver).count();
@@ -59,46 +65,98 @@ public final class Coordinators {
     connections = List.copyOf(others);
   }
 
+  /** Lets every call from now on try until a command's wait ends. Returns this. */
+  public Coordinators waitBy(Patience value) {
+    patience = Optional.of(value);
+    return this;
+  }
+
+  public Optional<Patience> patience() {
+    return patience;
+  }
+
+  /** Begins a wait, and returns as much of the wanted time as the command's wait allows. */
+  public Duration allow(Duration wanted) {
+    return patience.map(limit -> limit.allow(wanted)).orElse(wanted);
+  }
+
   /**
-   * Runs the call on each coordinator in turn, until one serves or the failover time is over. It
-   * then fails with the answer of a coordinator, if the last round got one, because that says why.
+   * Returns these connections for calls that a command can do without, and so does not wait for.
+   */
+  public Coordinators optional() {
+    return patience.map(new Coordinators(connections, Need.OPTIONAL)::waitBy).orElse(this);
+  }
+
+  /**
+   * Runs the call on each coordinator in turn, until one serves or the time is over: that of a
+   * takeover, or the command's {@link Patience}. It then fails with the answer of a coordinator, if
+   * the last round got one, because that says why.
    */
   public <T> T call(Call<T> call) throws InterruptedException {
-    Deadline end = Deadline.after(FAILOVER);
-    List<CoordinatorConnection> all = connections;
+    return call(call, tries(need, Duration.ZERO));
+  }
+
+  private Optional<Patience.Tries> tries(Need kind, Duration hold) {
+    return patience.map(limit -> limit.new Tries(kind, hold, connections.size() > 1));
+  }
+
+  private <T> T call(Call<T> call, Optional<Patience.Tries> tries) throws InterruptedException {
+    Deadline takeover = Deadline.after(Patience.TAKEOVER);
+    while (true) {
+      List<CoordinatorConnection> all = connections;
+      try {
+        T answer = round(all, call, tries);
+        patience.ifPresent(Patience::answered);
+        return answer;
+      } catch (ClientException e) {
+        if (all.get(current % all.size()).isOfLaptopBetweenMeetings()) {
+          tries.ifPresent(ended -> ended.giveUp(e));
+          throw e;
+        }
+        if (tries.isPresent()) {
+          tries.get().pauseOrThrow(e);
+        } else if (all.size() == 1 || !isForAnother(e) || !takeover.pause(PAUSE)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Tries each coordinator once, or a lone one twice if its connection was closed. */
+  private <T> T round(List<CoordinatorConnection> all, Call<T> call, Optional<Patience.Tries> tries)
+      throws InterruptedException {
     int count = all.size();
+    int first = current % count;
     ClientException answer = null;
-    int answeredAt = 0;
-    for (int tries = 1; ; tries++) {
-      int index = current % count;
+    for (int tried = 1; ; tried++) {
+      int index = (first + tried - 1) % count;
       try {
         all.get(index).setPassedOver(false);
         return call.on(all.get(index));
       } catch (ClientException e) {
-        if (count == 1 && tries == 1 && wasClosedEarly(e)) {
+        if (count == 1 && tried == 1 && wasClosedEarly(e)) {
           continue;
         }
         if (count == 1) {
           throw withAdviceIfAnotherServes(e);
         }
-        if ((e.status() != 0 && !TRY_NEXT.contains(e.code()))
-            || all.get(index).isOfLaptopBetweenMeetings()) {
+        if (!isForAnother(e) || all.get(index).isOfLaptopBetweenMeetings()) {
           throw e;
         }
         all.get(index).setPassedOver(true);
         current = (index + 1) % count;
-        if (e.status() != 0) {
-          answer = e;
-          answeredAt = tries;
-        }
-        if (tries >= count && end.hasPassed()) {
-          throw answer != null && tries - answeredAt < count ? answer : e;
-        }
-        if (tries % count == 0) {
-          TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        tries.ifPresent(Patience.Tries::failed);
+        answer = e.status() != 0 ? e : answer;
+        if (tried == count) {
+          throw answer != null ? answer : e;
         }
       }
     }
+  }
+
+  /** Returns true if another coordinator may serve the call that failed so. */
+  private static boolean isForAnother(ClientException failure) {
+    return failure.status() == 0 || TRY_NEXT.contains(failure.code());
   }
 
   private static ClientException withAdviceIfAnotherServes(ClientException failure) {
@@ -119,7 +177,8 @@ public final class Coordinators {
 
   /** Sends a GET. The coordinator may hold its answer for up to {@code wait} (0 to 60 s). */
   public byte[] get(String path, Duration wait) throws InterruptedException {
-    return send(path, wait, Duration.ZERO, HttpRequest.Builder::GET);
+    Need kind = wait.isPositive() && need == Need.REQUIRED ? Need.POLL : need;
+    return send(path, kind, wait, Duration.ZERO, HttpRequest.Builder::GET);
   }
 
   /** Sends a POST with a JSON body; {@code wait} is as for {@link #get}. */
@@ -127,6 +186,7 @@ public final class Coordinators {
     byte[] json = Json.write(body);
     return send(
         path,
+        need,
         wait,
         json.length > LARGE_BODY ? LARGE_UPLOAD : Duration.ZERO,
         request ->
@@ -165,10 +225,20 @@ public final class Coordinators {
   }
 
   private byte[] send(
-      String path, Duration wait, Duration upload, UnaryOperator<HttpRequest.Builder> method)
+      String path,
+      Need kind,
+      Duration wait,
+      Duration upload,
+      UnaryOperator<HttpRequest.Builder> method)
       throws InterruptedException {
     String target = wait.toSeconds() == 0 ? path : path + "?wait=" + wait.toSeconds();
-    return call(connection ->
-        connection.send(target, CoordinatorConnection.ANSWER.plus(wait).plus(upload), method));
+    Optional<Patience.Tries> tries = tries(kind, wait);
+    return call(
+        connection -> {
+          Duration answer =
+              tries.map(Patience.Tries::answerTime).orElse(CoordinatorConnection.ANSWER);
+          return connection.send(target, answer.plus(wait).plus(upload), method);
+        },
+        tries);
   }
 }

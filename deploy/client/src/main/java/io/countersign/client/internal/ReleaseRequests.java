@@ -282,9 +282,9 @@ public final class ReleaseRequests {
    */
   public List<Reply> approval(Duration wait, Function<String, Consumer<Answer>> progress)
       throws IOException, InterruptedException {
-    Deadline end = Deadline.after(wait);
+    Deadline end = Deadline.after(access.coordinators().allow(wait));
     store();
-    List<Answer> answers = submit(wait);
+    List<Answer> answers = submit(end);
     List<Consumer<Answer>> seen = batches.stream().map(Asked::key).map(progress).toList();
     for (int i = 0; i < answers.size(); i++) {
       seen.get(i).accept(answers.get(i));
@@ -315,12 +315,12 @@ public final class ReleaseRequests {
     }
   }
 
-  private List<Answer> submit(Duration wait) throws IOException, InterruptedException {
+  private List<Answer> submit(Deadline end) throws IOException, InterruptedException {
     List<Answer> answers = new ArrayList<>();
     try {
       for (Asked batch : batches) {
         Octets list = Batches.mandate(batch.request(), batch.entries()).content();
-        answers.add(access.submitter().offer(batch.request(), list, wait));
+        answers.add(access.submitter().offer(batch.request(), list, end.remaining()));
       }
       return answers;
     } catch (ClientException e) {

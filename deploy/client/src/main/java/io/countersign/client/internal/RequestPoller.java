@@ -23,12 +23,6 @@ public final class RequestPoller<V> {
   /** An automatically approved request is signed within this time, which saves a poll. */
   private static final Duration FIRST_WAIT = Duration.ofSeconds(1);
 
-  /** Long enough for a coordinator to restart. */
-  private static final Duration SUBMIT_TIMEOUT = Duration.ofSeconds(15);
-
-  /** On a busy machine a restart takes longer, so a long wait extends the timeout up to this. */
-  private static final Duration LONGEST_SUBMIT = Duration.ofMinutes(2);
-
   private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
 
@@ -47,6 +41,11 @@ public final class RequestPoller<V> {
     boolean hasEnded(V status);
 
     boolean isTransient(RuntimeException failure);
+
+    /** Returns true if further calls would fail at once. */
+    default boolean hasGivenUp() {
+      return false;
+    }
   }
 
   @FunctionalInterface
@@ -74,25 +73,13 @@ public final class RequestPoller<V> {
     Octets content =
         request.request().form().equals(SigningRequest.FORM_CONTENT) ? document.orElse(null) : null;
     Duration firstWait = wait.compareTo(held) < 0 ? Duration.ZERO : held;
-    // A coordinator may stop at the end of a long hold, and must still have time to restart.
-    Duration longer = firstWait.isZero() ? Duration.ZERO : held.minus(FIRST_WAIT);
-    Instant submitDeadline = clock.instant().plus(submitTimeout(wait)).plus(longer);
     return await(
-        retry(() -> api.submit(request.jws().text(), content, firstWait), submitDeadline),
-        deadline);
+        retry(() -> api.submit(request.jws().text(), content, firstWait), deadline), deadline);
   }
 
-  /** Makes a call that a submission needs first, and repeats it for as long as a submission. */
+  /** Makes a call, and repeats it until it is answered or the wait is over. */
   <T> T prepare(Call<T> call, Duration wait) throws InterruptedException {
-    return retry(call, clock.instant().plus(submitTimeout(wait)));
-  }
-
-  /** Returns how long to try to submit: 15 seconds or a quarter of the wait, whichever is more. */
-  private static Duration submitTimeout(Duration wait) {
-    Duration quarter = wait.dividedBy(4);
-    return quarter.compareTo(SUBMIT_TIMEOUT) > 0
-        ? min(quarter, LONGEST_SUBMIT)
-        : min(SUBMIT_TIMEOUT, wait);
+    return retry(call, clock.instant().plus(wait));
   }
 
   /** Follows an accepted request, and returns its last known status. */
@@ -111,6 +98,9 @@ public final class RequestPoller<V> {
         if (!api.isTransient(e)) {
           throw e;
         }
+        if (api.hasGivenUp()) {
+          return status;
+        }
         if (clock.instant().isBefore(deadline)) {
           backOff();
         }
@@ -125,7 +115,9 @@ public final class RequestPoller<V> {
         pause = FIRST_PAUSE;
         return answer;
       } catch (RuntimeException e) {
-        if (!api.isTransient(e) || !clock.instant().plus(pause).isBefore(deadline)) {
+        if (!api.isTransient(e)
+            || api.hasGivenUp()
+            || !clock.instant().plus(pause).isBefore(deadline)) {
           throw e;
         }
         backOff();

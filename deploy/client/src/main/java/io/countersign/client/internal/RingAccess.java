@@ -185,7 +185,7 @@ public final class RingAccess implements AutoCloseable {
       records.apply(ring, stored -> {});
       while (true) {
         long wanted = ring.sequence() + 1;
-        byte[] answer = coordinators.get("/v1/records/" + wanted, Duration.ZERO);
+        byte[] answer = coordinators.optional().get("/v1/records/" + wanted, Duration.ZERO);
         records.add(ring, wanted, CoordinatorConnection.RecordBody.of(answer).record());
       }
     } catch (ClientException e) {

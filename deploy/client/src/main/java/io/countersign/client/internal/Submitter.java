@@ -6,7 +6,9 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -16,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class Submitter {
   private static final int NOT_FOUND = 404;
   static final Duration ENTRY_HELD = Duration.ofSeconds(10);
+
+  /** An approved batch needs no people, so each entry gets at least this long. */
+  static final Duration ENTRY_WAIT = Duration.ofSeconds(15);
 
   private final Coordinators coordinators;
   private final PendingRequests pending;
@@ -58,12 +63,28 @@ public final class Submitter {
       Consumer<Answer> seen)
       throws InterruptedException {
     if (grant.isEmpty()) {
-      return send(request, content, fieldsOfRun, wait, seen);
+      return send(request, content, fieldsOfRun, coordinators.allow(wait), seen);
     }
+    // A grant needs no people, so each use has the time of a batch's entry, also after the wait.
+    Duration least = Collections.min(List.of(wait, ENTRY_WAIT));
+    return runUnder(
+        grant.get(),
+        request,
+        content,
+        Collections.max(List.of(coordinators.allow(wait), least)),
+        seen);
+  }
+
+  private Answer runUnder(
+      String grant,
+      SignedRequest request,
+      Optional<Octets> content,
+      Duration wait,
+      Consumer<Answer> seen)
+      throws InterruptedException {
     Grants.Listing last = conditions.grants();
     if (last != null && last.tag() != null) {
-      Optional<Grants.Listed> again =
-          last.chooseAgain(grant.get(), request.request(), clock.instant());
+      Optional<Grants.Listed> again = last.chooseAgain(grant, request.request(), clock.instant());
       try {
         if (again.isPresent()) {
           return sendUse(again.get(), request, content, Map.of("ifGrants", last.tag()), wait, seen);
@@ -80,7 +101,7 @@ public final class Submitter {
                 () ->
                     Grants.choose(
                         coordinators,
-                        grant.get(),
+                        grant,
                         request.request(),
                         clock.instant(),
                         conditions::remember),
@@ -146,8 +167,10 @@ public final class Submitter {
   /** Returns the state of an accepted request when it ends or the wait is over. */
   public Answer await(String id, Duration wait) throws InterruptedException {
     Instant deadline = clock.instant().plus(wait);
-    return new RequestPoller<>(new Calls(coordinators, Map.of()), clock, seen -> {})
-        .await(Answer.of(coordinators.get(path(id), Duration.ZERO)), deadline);
+    RequestPoller<Answer> poller =
+        new RequestPoller<>(new Calls(coordinators, Map.of()), clock, seen -> {});
+    return poller.await(
+        poller.prepare(() -> Answer.of(coordinators.get(path(id), Duration.ZERO)), wait), deadline);
   }
 
   /**
@@ -156,7 +179,8 @@ public final class Submitter {
   public Answer follow(Answer accepted, Duration wait, Consumer<Answer> seen)
       throws InterruptedException {
     Calls calls = new Calls(coordinators, Map.of(), /* untilApproved= */ false);
-    return new RequestPoller<>(calls, clock, seen).await(accepted, clock.instant().plus(wait));
+    return new RequestPoller<>(calls, clock, seen)
+        .await(accepted, clock.instant().plus(coordinators.allow(wait)));
   }
 
   PendingRequests pending() {
@@ -224,6 +248,11 @@ public final class Submitter {
     @Override
     public boolean isTransient(RuntimeException failure) {
       return failure instanceof ClientException e && e.transientFailure();
+    }
+
+    @Override
+    public boolean hasGivenUp() {
+      return coordinators.patience().filter(Patience::hasGivenUp).isPresent();
     }
   }
 }

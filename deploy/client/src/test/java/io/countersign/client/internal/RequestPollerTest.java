@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 /** Tests that a request outlasts a coordinator's restart. */
 class RequestPollerTest {
   private static final Duration HELD = Duration.ofSeconds(10);
-  private static final Duration RESTART = Duration.ofSeconds(12);
 
   /** Stops at the end of the first hold, and answers again after a restart. */
   private static final class Restarting implements RequestPoller.Api<String>, InstantSource {
     private Instant now = Instant.EPOCH;
+    private Duration restart = Duration.ofSeconds(12);
     private int calls;
 
     @Override
@@ -34,7 +34,7 @@ class RequestPollerTest {
       if (++calls > 2) {
         return "signed";
       }
-      now = now.plus(calls == 1 ? wait : RESTART);
+      now = now.plus(calls == 1 ? wait : restart);
       throw new IllegalStateException("no connection");
     }
 
@@ -63,6 +63,17 @@ class RequestPollerTest {
 
     assertThat(poller.run(request, Optional.empty(), Duration.ofSeconds(30), HELD))
         .isEqualTo("signed");
+  }
+
+  @Test
+  void aSubmissionIsRepeatedUntilALongWaitEnds() throws InterruptedException {
+    Restarting api = new Restarting();
+    api.restart = Duration.ofSeconds(880);
+    SignedRequest request = TestRing.shared(2, 3, 2, 2).adminRequest(new byte[] {1}, Instant.now());
+    RequestPoller<String> poller =
+        new RequestPoller<>(api, api.withZone(ZoneOffset.UTC), seen -> {});
+
+    assertThat(poller.run(request, Optional.empty(), Duration.ofSeconds(900))).isEqualTo("signed");
   }
 
   @Test

@@ -78,7 +78,7 @@ public record CaCertificates(String rootKey, String name, OutputFile output) {
       throws IOException, InterruptedException {
     Deadline deadline = Deadline.after(COMPARISON);
     try (CertificateAuthority ca =
-        CertificateAuthority.open(updater.folder().clientConfig(), key)) {
+        Drafts.get().open(updater.folder().clientConfig(), key, updater.patience())) {
       while (Searches.of(ca).compared().flatMap(known -> known.copies().doubt()).isPresent()
           && !deadline.hasPassed()) {
         deadline.pause(POLL);
@@ -98,7 +98,7 @@ public record CaCertificates(String rootKey, String name, OutputFile output) {
     awaitComparison(updater, AcmeChange.KEY);
     CaResult<List<X509Certificate>> result;
     try (CertificateAuthority root =
-        CertificateAuthority.open(updater.folder().clientConfig(), rootKey)) {
+        Drafts.get().open(updater.folder().clientConfig(), rootKey, updater.patience())) {
       result =
           Drafts.get()
               .hierarchy(root, "CN=" + name + " Root", AcmeChange.KEY, "CN=" + name + " Servers")

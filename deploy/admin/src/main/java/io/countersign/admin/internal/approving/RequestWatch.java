@@ -20,7 +20,7 @@ public final class RequestWatch {
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /** Time to keep retrying an unreachable coordinator, long enough for it to restart. */
+  /** How long a watch without a limit retries a coordinator, long enough for it to restart. */
   private static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(1);
 
   private String request;
@@ -84,7 +84,7 @@ public final class RequestWatch {
         }
       } catch (ApiException e) {
         boolean nothingToTell = followed.isEmpty() && end.hasPassed();
-        if (!e.transientFailure() || nothingToTell || reconnect.hasPassed()) {
+        if (!e.transientFailure() || nothingToTell || (wait.isZero() && reconnect.hasPassed())) {
           throw e;
         }
       }

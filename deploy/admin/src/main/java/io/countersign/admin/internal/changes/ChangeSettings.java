@@ -5,6 +5,7 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.session.Proposer;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.client.internal.Patience;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Ring;
@@ -15,7 +16,7 @@ import java.util.Optional;
 /**
  * The way in which a change is asked for.
  *
- * @param timeout how long to wait for each stage
+ * @param timeout how long to wait, for all stages together
  * @param validFor how long approvers have
  * @param replacesPending cancels this requester's other changes that still wait
  * @param isNotLocal asks the admin key's usual quorums, even for a change within a local class
@@ -62,10 +63,11 @@ public record ChangeSettings(
         timeout, validFor, replacesPending, isNotLocal, note, proposer, typed);
   }
 
-  Session open(RingFolder folder, Listener listener) throws IOException, InterruptedException {
+  Session open(RingFolder folder, Listener listener, Patience patience)
+      throws IOException, InterruptedException {
     return proposer.isPresent()
-        ? Session.of(proposer.get(), listener)
-        : Session.uncached(folder, listener);
+        ? Session.of(proposer.get(), listener, patience)
+        : Session.uncached(folder, listener).waitBy(patience);
   }
 
   /**

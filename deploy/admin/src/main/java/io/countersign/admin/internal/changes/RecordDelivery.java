@@ -3,7 +3,9 @@ package io.countersign.admin.internal.changes;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.client.internal.Coordinators;
 import io.countersign.client.internal.Deadline;
+import io.countersign.client.internal.Patience;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.custody.RecordProgress;
 import io.countersign.deploy.client.ApiClient;
@@ -25,6 +27,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -129,9 +132,12 @@ public final class RecordDelivery {
    * valid depends on whether the record arrived.
    */
   void submit(String text) throws IOException, InterruptedException {
-    Deadline deadline = Deadline.after(SUBMIT_TIMEOUT);
+    Coordinators connections = session.api().connections();
+    Duration left = connections.patience().map(Patience::remaining).orElse(Duration.ZERO);
+    Deadline deadline = Deadline.after(Collections.max(List.of(left, SUBMIT_TIMEOUT)));
     boolean accepted = false;
-    ApiClient api = session.api();
+    ApiClient old = new ApiClient(connections.optional());
+    ApiClient api = old;
     while (true) {
       try {
         api.take(text);
@@ -147,7 +153,7 @@ public final class RecordDelivery {
           accept(text);
           accepted = true;
         }
-        api = api == session.api() ? session.newConnection() : session.api();
+        api = api == old ? session.newConnection() : old;
         deadline.pause(POLL);
       }
     }

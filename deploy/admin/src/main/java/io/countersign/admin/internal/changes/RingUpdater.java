@@ -5,6 +5,7 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.Outcome;
+import io.countersign.client.internal.Patience;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.review.internal.changes.ConfigurationDiff;
 import io.countersign.protocol.evidence.AdminDocument;
@@ -43,6 +44,7 @@ public final class RingUpdater implements AutoCloseable {
   private final Session session;
   private final RingFolder folder;
   private final ChangeSettings asked;
+  private final Patience patience;
   private final Clock clock = Clock.systemUTC();
   private final RecordDelivery delivery;
   private final Drafts drafts;
@@ -77,7 +79,8 @@ public final class RingUpdater implements AutoCloseable {
     void run() throws IOException, InterruptedException;
   }
 
-  private RingUpdater(Session session, RingFolder folder, ChangeSettings asked) {
+  private RingUpdater(Session session, RingFolder folder, ChangeSettings asked, Patience patience) {
+    this.patience = patience;
     this.session = session;
     this.folder = folder;
     this.asked = asked;
@@ -97,7 +100,9 @@ public final class RingUpdater implements AutoCloseable {
   /** Opens the requester's keys and fetches the records that it lacks. */
   public static RingUpdater open(RingFolder folder, ChangeSettings asked, Listener listener)
       throws IOException, InterruptedException {
-    RingUpdater updater = new RingUpdater(asked.open(folder, listener), folder, asked);
+    Patience patience = new Patience(asked.timeout(), listener::progress);
+    RingUpdater updater =
+        new RingUpdater(asked.open(folder, listener, patience), folder, asked, patience);
     boolean fetched = false;
     try {
       updater.delivery.fetch();
@@ -172,9 +177,13 @@ public final class RingUpdater implements AutoCloseable {
     return asked.note();
   }
 
-  /** Returns how long a change waits for each of its stages. */
+  /** Begins a stage's wait, and returns what earlier stages have left of the change's. */
   public Duration timeout() {
-    return asked.timeout();
+    return patience.allow(asked.timeout());
+  }
+
+  public Patience patience() {
+    return patience;
   }
 
   /** Returns the configuration of an earlier record. */

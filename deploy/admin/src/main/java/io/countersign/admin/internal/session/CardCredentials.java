@@ -5,6 +5,7 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.agent.ApproverCard;
 import io.countersign.client.internal.Coordinators;
+import io.countersign.client.internal.Patience;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.internal.CardConnection;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The credentials of an administrator who proposes changes with their card, in place of a
@@ -36,14 +38,18 @@ record CardCredentials(
     Path folder,
     RecordFolder records)
     implements Credentials {
-  static CardCredentials open(Proposer proposer, Listener listener)
+  static CardCredentials open(Proposer proposer, Listener listener, Optional<Patience> patience)
       throws IOException, InterruptedException {
     ApproverCard card = proposer.card().get();
     try {
       Path caches = proposer.home().resolve("connections");
       CardConnection connection =
           new CardConnection(proposer.connection(), caches, card, listener::progress);
-      connection.synchronize();
+      if (patience.isPresent()) {
+        patience.get().retry(connection::synchronize);
+      } else {
+        connection.synchronize();
+      }
       Ring ring = connection.ring().snapshot();
       Ring.Agent person =
           CardRequests.proposer(ring, card.name()).orElseThrow(() -> refusal(ring, card.name()));
@@ -84,7 +90,7 @@ record CardCredentials(
 
   @Override
   public ApiClient connect() {
-    return new ApiClient(coordinators);
+    return new ApiClient(new Coordinators(coordinators.connections()));
   }
 
   @Override

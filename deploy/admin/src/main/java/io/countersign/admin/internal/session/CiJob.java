@@ -6,6 +6,7 @@ import io.countersign.client.ClientException;
 import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.client.internal.Coordinators;
 import io.countersign.client.internal.JobTokens;
+import io.countersign.client.internal.Patience;
 import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -48,10 +49,14 @@ final class CiJob implements JobTokens {
     this.proved = prove(links.byFile(), IdToken.parse(tokens.of(key.publicKey()).strip()), key);
   }
 
-  private static Proved prove(List<CoordinatorConnection> links, IdToken token, IdentitySigner key)
+  private Proved prove(List<CoordinatorConnection> lines, IdToken token, IdentitySigner key)
       throws InterruptedException {
     token.claims().requireValidAt(Instant.now().getEpochSecond());
-    return new Proved(token, IdToken.credential(token, moduli(links), key.publicKey()));
+    return new Proved(token, IdToken.credential(token, moduli(lines), key.publicKey()));
+  }
+
+  Patience patience() {
+    return links.patience();
   }
 
   IdToken token() {
@@ -86,7 +91,8 @@ final class CiJob implements JobTokens {
 
   /** Returns the coordinators of the connection file, for reading the records. */
   Coordinators recordSources() {
-    return new Coordinators(links.byFile().stream().map(link -> signing(link, "")).toList());
+    return new Coordinators(links.byFile().stream().map(link -> signing(link, "")).toList())
+        .waitBy(patience());
   }
 
   CoordinatorConnection connect(Ring ring, String coordinator, String address, String requester) {
@@ -109,9 +115,8 @@ final class CiJob implements JobTokens {
     });
   }
 
-  private static List<String> moduli(List<CoordinatorConnection> links)
-      throws InterruptedException {
-    Coordinators anonymous = new Coordinators(links);
+  private List<String> moduli(List<CoordinatorConnection> lines) throws InterruptedException {
+    Coordinators anonymous = new Coordinators(lines).waitBy(patience());
     try {
       return Json.readIgnoringUnknown(
               "api", anonymous.get("/v1/oidc-keys", Duration.ZERO), Keys.class)

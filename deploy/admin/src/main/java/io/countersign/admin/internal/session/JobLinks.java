@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.session;
 
 import io.countersign.client.internal.CoordinatorConnection;
+import io.countersign.client.internal.Patience;
 import io.countersign.deploy.client.internal.CoordinatorAddresses;
 import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.deploy.tls.CardTls;
@@ -20,11 +21,13 @@ import java.util.Optional;
  */
 final class JobLinks {
   private final ConnectionFile file;
+  private final Patience patience;
   private final Map<ConnectionFile.Coordinator, CoordinatorConnection> links =
       new LinkedHashMap<>();
   private volatile Optional<Ring> verified = Optional.empty();
 
-  JobLinks(ConnectionFile file) {
+  JobLinks(ConnectionFile file, Patience patience) {
+    this.patience = patience;
     this.file = file;
     for (ConnectionFile.Coordinator one : file.coordinators()) {
       links.put(
@@ -34,6 +37,11 @@ final class JobLinks {
               one.api().toString(),
               CardTls.pinnedUntil(one.tlsKey(), () -> verified, one.name(), Clock.systemUTC())));
     }
+  }
+
+  /** Returns the wait of the job's command. */
+  Patience patience() {
+    return patience;
   }
 
   /** Returns the connections that trust the file, for calls before the records are verified. */

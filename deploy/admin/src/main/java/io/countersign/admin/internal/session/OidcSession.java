@@ -7,6 +7,7 @@ import io.countersign.client.ClientException;
 import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.client.internal.Coordinators;
 import io.countersign.client.internal.OidcIssuer;
+import io.countersign.client.internal.Patience;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.deploy.client.internal.CoordinatorAddresses;
 import io.countersign.deploy.config.internal.ConnectionFile;
@@ -67,13 +68,15 @@ public record OidcSession(RingAccess access, Listener listener, EvidenceFetcher 
       Optional<Path> tokenFile,
       Map<String, String> environment,
       Function<Ring, String> choice,
-      Listener listener)
+      Listener listener,
+      Patience patience)
       throws IOException, InterruptedException {
     ConnectionFile file = ConnectionFile.read(connection);
     return open(
         file,
         tokenFile,
         environment,
+        patience,
         (ring, job) -> {
           String key = choice.apply(ring);
           String none = "no OIDC requester may use key '" + Name.printable(key) + "'";
@@ -91,13 +94,15 @@ public record OidcSession(RingAccess access, Listener listener, EvidenceFetcher 
       Optional<Path> tokenFile,
       Map<String, String> environment,
       Collection<String> keys,
-      Listener listener)
+      Listener listener,
+      Patience patience)
       throws IOException, InterruptedException {
     ConnectionFile file = ConnectionFile.read(connection);
     return open(
         file,
         tokenFile,
         environment,
+        patience,
         (ring, job) -> {
           List<String> known = keys.stream().filter(key -> ring.key(key).isPresent()).toList();
           String none = "no OIDC requester may use all of the keys " + String.join(", ", known);
@@ -114,7 +119,8 @@ public record OidcSession(RingAccess access, Listener listener, EvidenceFetcher 
       Optional<Path> tokenFile,
       Map<String, String> environment,
       String id,
-      Listener listener)
+      Listener listener,
+      Patience patience)
       throws IOException, InterruptedException {
     if (!Hex.spells(id, ID_BYTES)) {
       throw new AdminException(
@@ -125,6 +131,7 @@ public record OidcSession(RingAccess access, Listener listener, EvidenceFetcher 
         file,
         tokenFile,
         environment,
+        patience,
         (ring, job) -> {
           for (String requester :
               requesters(ring, job, any -> true, "there is no OIDC requester")) {
@@ -154,7 +161,11 @@ public record OidcSession(RingAccess access, Listener listener, EvidenceFetcher 
   }
 
   private static OidcSession open(
-      ConnectionFile file, Optional<Path> tokenFile, Map<String, String> environment, Choice choice)
+      ConnectionFile file,
+      Optional<Path> tokenFile,
+      Map<String, String> environment,
+      Patience patience,
+      Choice choice)
       throws IOException, InterruptedException {
     CiJob.Tokens plain =
         own -> OidcIssuer.token(environment, JobCredential.audience(file.genesis()));
@@ -164,7 +175,7 @@ public record OidcSession(RingAccess access, Listener listener, EvidenceFetcher 
         tokenFile.isPresent() ? List.of(tokensIn(tokenFile.get())) : List.of(plain, bound);
     // Only a token opens the records, which say what audience the requester demands.
     RuntimeException failure = null;
-    JobLinks links = new JobLinks(file);
+    JobLinks links = new JobLinks(file, patience);
     for (CiJob.Tokens tokens : ways) {
       try {
         return open(file, links, tokens, choice);
@@ -200,7 +211,7 @@ public record OidcSession(RingAccess access, Listener listener, EvidenceFetcher 
   private static OidcSession as(
       String requester, ConnectionFile file, Ring ring, CiJob job, Listener listener) {
     CoordinatorAddresses.warningAbout(file, ring).ifPresent(listener::progress);
-    return new OidcSession(
+    RingAccess access =
         new RingAccess(
             FOLDER,
             requester,
@@ -208,8 +219,9 @@ public record OidcSession(RingAccess access, Listener listener, EvidenceFetcher 
             ring,
             (name, address) -> job.connect(ring, name, address, requester),
             job,
-            job.key()),
-        listener);
+            job.key());
+    access.coordinators().waitBy(job.patience());
+    return new OidcSession(access, listener);
   }
 
   private static OidcSession open(

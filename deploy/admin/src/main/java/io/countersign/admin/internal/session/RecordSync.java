@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.session;
 
+import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.text.Causes;
@@ -21,7 +22,10 @@ public final class RecordSync {
    * @throws IOException if one cannot be stored
    */
   public static void fetch(Session session) throws IOException, InterruptedException {
-    for (Optional<Ring.Next> next = next(session); next.isPresent(); next = next(session)) {
+    ApiClient api = session.api();
+    for (Optional<Ring.Next> next = next(session, api);
+        next.isPresent();
+        next = next(session, api)) {
       session.keys().records().keep(next.get());
       session.ring().take(next.get());
     }
@@ -34,8 +38,11 @@ public final class RecordSync {
    * command itself to report or wait for.
    */
   public static void refresh(Session session) throws InterruptedException {
+    ApiClient api = new ApiClient(session.api().connections().optional());
     try {
-      for (Optional<Ring.Next> next = next(session); next.isPresent(); next = next(session)) {
+      for (Optional<Ring.Next> next = next(session, api);
+          next.isPresent();
+          next = next(session, api)) {
         keepIfPossible(session, next.get());
         session.ring().take(next.get());
       }
@@ -48,12 +55,13 @@ public final class RecordSync {
     session.warnOfAddresses();
   }
 
-  private static Optional<Ring.Next> next(Session session) throws InterruptedException {
+  private static Optional<Ring.Next> next(Session session, ApiClient api)
+      throws InterruptedException {
     Ring ring = session.ring();
     long wanted = ring.sequence() + 1;
-    Optional<String> text = session.api().record(wanted);
+    Optional<String> text = api.record(wanted);
     // The connection fetches records by itself when the coordinator has a new certificate.
-    return ring.sequence() >= wanted ? next(session) : text.map(ring::next);
+    return ring.sequence() >= wanted ? next(session, api) : text.map(ring::next);
   }
 
   private static void keepIfPossible(Session session, Ring.Next next) {

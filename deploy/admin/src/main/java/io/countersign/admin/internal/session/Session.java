@@ -4,6 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.client.internal.Answer;
+import io.countersign.client.internal.Patience;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.client.internal.SigningOperation;
@@ -85,7 +86,17 @@ public final class Session implements SigningSession {
   /** Opens the session of an administrator's card, with current records. */
   public static Session of(Proposer proposer, Listener listener)
       throws IOException, InterruptedException {
-    CardCredentials card = CardCredentials.open(proposer, listener);
+    return of(proposer, CardCredentials.open(proposer, listener, Optional.empty()), listener);
+  }
+
+  /** As the other overload, for a command that waits. */
+  public static Session of(Proposer proposer, Listener listener, Patience patience)
+      throws IOException, InterruptedException {
+    return of(proposer, CardCredentials.open(proposer, listener, Optional.of(patience)), listener)
+        .waitBy(patience);
+  }
+
+  private static Session of(Proposer proposer, CardCredentials card, Listener listener) {
     List<ClientConfig.Coordinator> coordinators =
         proposer.connection().coordinators().stream()
             .map(one -> new ClientConfig.Coordinator(one.name(), one.api()))
@@ -95,6 +106,15 @@ public final class Session implements SigningSession {
         card,
         Clock.systemUTC(),
         listener);
+  }
+
+  /** Lets the session's calls try until a command's wait ends. Returns this. */
+  public Session waitBy(Patience patience) {
+    api.connections().waitBy(patience);
+    if (access != null) {
+      access.coordinators().waitBy(patience);
+    }
+    return this;
   }
 
   /** Returns the requester's own keys, and fails for a card. */
@@ -157,14 +177,23 @@ public final class Session implements SigningSession {
     return keys;
   }
 
-  /** Returns a new connection that uses the TLS keys of the current configuration record. */
+  /** Returns a new connection that uses the TLS keys of the current record, and does not wait. */
   public ApiClient newConnection() {
     return keys.connect();
   }
 
   /** Opens a session whose configuration records are current. */
   public static Session current(RingFolder folder, Listener listener) throws InterruptedException {
-    Session session = open(folder, listener);
+    return refreshed(open(folder, listener));
+  }
+
+  /** As the other overload, for a command that waits. */
+  public static Session current(RingFolder folder, Listener listener, Patience patience)
+      throws InterruptedException {
+    return refreshed(open(folder, listener).waitBy(patience));
+  }
+
+  private static Session refreshed(Session session) throws InterruptedException {
     boolean ready = false;
     try {
       RecordSync.refresh(session);
@@ -182,6 +211,7 @@ public final class Session implements SigningSession {
   public RingAccess access() {
     if (access == null) {
       access = requester().access();
+      api.connections().patience().ifPresent(access.coordinators()::waitBy);
     }
     return access;
   }

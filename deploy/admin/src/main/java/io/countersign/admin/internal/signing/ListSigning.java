@@ -147,7 +147,7 @@ public final class ListSigning {
                   "nobody is asked: 'signed-paths = false' is only for a release that was asked for without paths: remove it"));
     }
     jobs.requireWritable(release.isResumed());
-    Deadline end = Deadline.after(wait);
+    Deadline end = Deadline.after(session.access().coordinators().allow(wait));
     List<BatchState> batches;
     try {
       batches = round(release, List.copyOf(files.byKey().values()), end);

@@ -136,14 +136,18 @@ public final class SeveralFiles {
         job.requireWritable(JobSigning.isPending(job.target().signature()));
       }
     }
-    JobSigning signing = new JobSigning(session, options, wait);
+    boolean stalled = false;
     List<Entry> results = new ArrayList<>();
     for (FileJob job : jobs) {
       Optional<Path> file = JobSigning.pendingFile(job.target().signature());
-      results.add(
+      JobSigning signing = new JobSigning(session, options, stalled ? Duration.ZERO : wait);
+      Entry entry =
           kept.contains(job.name())
               ? new Kept(job)
-              : result(job, () -> signing.run(key, file, job)));
+              : result(job, () -> signing.run(key, file, job));
+      results.add(entry);
+      // Once a request has outlasted its wait, the others are only submitted.
+      stalled |= entry instanceof Answered open && open.reply().outcome().isUnfinished();
     }
     return new Result("", results);
   }

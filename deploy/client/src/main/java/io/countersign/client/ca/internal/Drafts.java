@@ -5,11 +5,13 @@ import io.countersign.client.ca.CaOperation;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.ca.CertificateRequest;
 import io.countersign.client.ca.CrlOptions;
+import io.countersign.client.internal.Patience;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.limits.Bound;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
+import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
@@ -72,4 +74,8 @@ public interface Drafts {
   /** Returns the certificate or CRL that a run would ask for; empty if the work is done already. */
   Optional<ToBeSigned> draft(CaOperation<?> operation, Consumer<String> notes)
       throws InterruptedException;
+
+  /** As {@link CertificateAuthority#open}, for a command whose calls try until its wait ends. */
+  CertificateAuthority open(Path clientConf, String key, Patience patience)
+      throws IOException, InterruptedException;
 }

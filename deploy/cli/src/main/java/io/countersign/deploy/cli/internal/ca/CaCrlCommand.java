@@ -52,7 +52,7 @@ final class CaCrlCommand implements Callable<Integer> {
           ExitCode.LOCAL,
           (recover ? "--recover" : "--drop-expired") + " needs a new CRL: leave out --fetch");
     }
-    try (CertificateAuthority ca = options.open()) {
+    try (CertificateAuthority ca = options.open(output.patience())) {
       if (fetch) {
         options.warnIfIncomplete(ca);
       }

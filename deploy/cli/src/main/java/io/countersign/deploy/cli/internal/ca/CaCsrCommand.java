@@ -49,7 +49,7 @@ final class CaCsrCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     OutputFile target = CaSigning.unused(options.output(output, force, List.of()));
     SubjectText.parse(subject).remark().ifPresent(Console::say);
-    try (CertificateAuthority ca = options.open()) {
+    try (CertificateAuthority ca = options.open(signing.patience())) {
       CaResult<Octets> result =
           signing.run(
               ca.certificateRequest(subject),

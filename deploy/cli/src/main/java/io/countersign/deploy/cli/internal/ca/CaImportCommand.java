@@ -50,7 +50,7 @@ final class CaImportCommand implements Callable<Integer> {
     for (Path file : files) {
       certificates.addAll(CertificateAuthority.readCertificates(file));
     }
-    try (CertificateAuthority ca = options.open()) {
+    try (CertificateAuthority ca = options.open(signing.patience())) {
       CaResult<List<X509Certificate>> result = signing.run(ca.chainImport(certificates, rename));
       result.value().ifPresent(chain -> ChainRemarks.of(certificates, chain).forEach(Console::say));
       if (result.value().isEmpty() || options.json()) {

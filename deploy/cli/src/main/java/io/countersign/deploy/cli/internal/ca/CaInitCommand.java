@@ -79,7 +79,7 @@ final class CaInitCommand implements Callable<Integer> {
     OutputFile target = CaSigning.unused(options.output(output, force, List.of()));
     SubjectText.parse(subject).remark().ifPresent(Console::say);
     OptionalInt length = pathLength == null ? OptionalInt.empty() : OptionalInt.of(pathLength);
-    try (CertificateAuthority ca = options.open()) {
+    try (CertificateAuthority ca = options.open(signing.patience())) {
       CaResult<X509Certificate> result =
           signing.run(
               renew ? ca.renew(lifetime, length) : ca.init(subject, lifetime, length),

@@ -209,7 +209,7 @@ final class CaIssueCommand implements Callable<Integer> {
             crlUrls,
             ocspUrls,
             issuerUrls);
-    try (CertificateAuthority ca = options.open()) {
+    try (CertificateAuthority ca = options.open(signing.patience())) {
       CertificateRequest request =
           csr.isPresent() ? CertificateRequest.read(csr.get()) : ca.requestFor(forKey);
       request = subject.isEmpty() ? request : request.withSubject(subject);

@@ -82,7 +82,7 @@ final class CaOcspCommand implements Callable<Integer> {
       throw new CommandFailure(ExitCode.LOCAL, directory + " is a file: name a directory");
     }
     files = OcspFolder.inputsAmong(files, directory);
-    try (CertificateAuthority ca = options.open()) {
+    try (CertificateAuthority ca = options.open(signing.patience())) {
       if (all) {
         options.warnIfIncomplete(ca);
       }

@@ -6,6 +6,7 @@ import io.countersign.admin.internal.session.Session;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.ca.internal.Drafts;
 import io.countersign.client.ca.internal.Searches;
+import io.countersign.client.internal.Patience;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -35,6 +36,11 @@ final class CaOptions {
 
   CertificateAuthority open() throws IOException, InterruptedException {
     return CertificateAuthority.open(ring.existing().clientConfig(), key);
+  }
+
+  /** Opens the CA for a command that waits. */
+  CertificateAuthority open(Patience patience) throws IOException, InterruptedException {
+    return Drafts.get().open(ring.existing().clientConfig(), key, patience);
   }
 
   /** Warns if the CA database lacks what the devices know, and returns the warnings. */
@@ -72,6 +78,10 @@ final class CaOptions {
 
   Session session() throws IOException, InterruptedException {
     return Session.current(ring.existing(), Console::say);
+  }
+
+  Session session(Patience patience) throws IOException, InterruptedException {
+    return Session.current(ring.existing(), Console::say, patience);
   }
 
   PublicKey publicKey() throws IOException {

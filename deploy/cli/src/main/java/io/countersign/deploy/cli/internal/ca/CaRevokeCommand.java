@@ -93,7 +93,7 @@ final class CaRevokeCommand implements Callable<Integer> {
     }
     List<Path> inputs = new ArrayList<>(files);
     inputs.addAll(serialFiles);
-    try (CertificateAuthority ca = options.open()) {
+    try (CertificateAuthority ca = options.open(output.patience())) {
       List<BigInteger> numbers = SerialLookup.resolve(ca, typed, allowUnknown, Console::say);
       return output.sign(
           options,
@@ -109,7 +109,7 @@ final class CaRevokeCommand implements Callable<Integer> {
           "give either certificates and serial numbers, or the options of a search");
     }
     CertificateSearch wanted = search.search(output.isSsh(), options);
-    try (CertificateAuthority ca = options.open()) {
+    try (CertificateAuthority ca = options.open(output.patience())) {
       options.warnIfIncomplete(ca);
       List<BigInteger> found =
           wanted.toRevoke(Searches.of(ca).inventory(), Instant.now(), Console::say);
@@ -132,7 +132,7 @@ final class CaRevokeCommand implements Callable<Integer> {
       revoked.addCertificate(file, options.publicKey());
     }
     List<BigInteger> numbers = revoked.serials();
-    try (CertificateAuthority ca = options.open()) {
+    try (CertificateAuthority ca = options.open(output.patience())) {
       if (!allowUnknown) {
         UnknownSshSerials.check(Searches.of(ca).inventory(), typed);
       }

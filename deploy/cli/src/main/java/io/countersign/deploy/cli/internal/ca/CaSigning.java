@@ -7,6 +7,7 @@ import io.countersign.admin.internal.signing.ca.SshIssuance;
 import io.countersign.client.RequestStatus;
 import io.countersign.client.ca.CaOperation;
 import io.countersign.client.ca.CaResult;
+import io.countersign.client.internal.Patience;
 import io.countersign.client.internal.Reply;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
@@ -39,7 +40,11 @@ final class CaSigning {
 
   /** Opens the session of the CI job, if its options are given, or else this machine's. */
   SigningSession session(CaOptions ca, OidcOptions oidc) throws IOException, InterruptedException {
-    return oidc.isGiven() ? oidc.open(ca.key(), options.signing()) : ca.session();
+    return oidc.isGiven() ? oidc.open(ca.key(), options) : ca.session(patience());
+  }
+
+  Patience patience() {
+    return options.patience();
   }
 
   /** Asks for an OpenSSH certificate. */

@@ -9,6 +9,7 @@ import io.countersign.client.ca.CaResult;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.ca.CrlOptions;
 import io.countersign.client.ca.RevocationList;
+import io.countersign.client.internal.Patience;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
@@ -177,5 +178,9 @@ final class CrlOutput {
     fields.put("thisUpdate", crl.thisUpdate().toString());
     fields.put("nextUpdate", crl.nextUpdate().map(Instant::toString).orElse(""));
     return fields;
+  }
+
+  Patience patience() {
+    return signing.patience();
   }
 }

@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.grant;
 import io.countersign.admin.internal.session.RequestOutcomes;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.signing.grant.GrantRequest;
+import io.countersign.client.internal.Patience;
 import io.countersign.client.internal.Reply;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.ExitCode;
@@ -92,7 +93,8 @@ public final class GrantCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     GrantRequest request = new GrantRequest(key, purposes, count, from, valid, Instant.now());
-    try (Session session = Session.current(options.existing(), Console::say)) {
+    try (Session session =
+        Session.current(options.existing(), Console::say, new Patience(wait, Console::say))) {
       return report(request.ask(session, note.text(), wait));
     }
   }

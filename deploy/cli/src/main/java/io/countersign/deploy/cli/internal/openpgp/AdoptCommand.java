@@ -70,7 +70,7 @@ final class AdoptCommand implements Callable<Integer> {
           "gpg sets the expiry: give --expires without --output, which writes its script");
     }
     options.defaultToOnlyRing();
-    try (Session session = Session.current(options.existing(), Console::say)) {
+    try (Session session = Session.current(options.existing(), Console::say, request.patience())) {
       SubkeyAdoption adoption =
           new SubkeyAdoption(
               new KeyRequests(session, request.signing(), request.waitTime()), key, file);

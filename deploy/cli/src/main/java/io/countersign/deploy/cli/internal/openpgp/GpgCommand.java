@@ -101,7 +101,7 @@ final class GpgCommand implements Callable<Integer> {
   }
 
   private int list(GpgListing listing) throws IOException, InterruptedException {
-    try (SigningSession session = open(listing.keyName(), request.signing())) {
+    try (SigningSession session = open(listing.keyName())) {
       List<String> lines = listing.run(session, key);
       if (options.json()) {
         Console.json(Map.of("exit", 0, "lines", lines));
@@ -112,11 +112,10 @@ final class GpgCommand implements Callable<Integer> {
     return ExitCode.DONE.code();
   }
 
-  private SigningSession open(Optional<String> named, SigningOptions signing)
-      throws IOException, InterruptedException {
+  private SigningSession open(Optional<String> named) throws IOException, InterruptedException {
     return oidc.isGiven()
-        ? oidc.open(key.or(() -> named).orElse(SigningSession.MAIN_KEY), signing)
-        : Session.current(options.existing(), Console::say);
+        ? oidc.open(key.or(() -> named).orElse(SigningSession.MAIN_KEY), request)
+        : Session.current(options.existing(), Console::say, request.patience());
   }
 
   private int sign(GpgCall call, Consumer<String> status) throws IOException, InterruptedException {
@@ -131,7 +130,7 @@ final class GpgCommand implements Callable<Integer> {
       throw new CommandFailure(ExitCode.LOCAL, call.output() + " exists: remove it, or give --yes");
     }
     SigningOptions signing = request.signing();
-    try (SigningSession session = open(call.keyName(), signing)) {
+    try (SigningSession session = open(call.keyName())) {
       Reply reply =
           new GpgSigning(session, call, status).run(key, signing, request.waitTime(), target);
       if (options.json()) {

@@ -70,7 +70,8 @@ final class OfferCommand implements Callable<Integer> {
     OutputFile written = target.signature().apartFromJson(options.json());
     SubkeyOffer offer = new SubkeyOffer(published, written, Console::say);
     if (inGpg.isEmpty()) {
-      try (Session session = Session.current(options.existing(), Console::say)) {
+      try (Session session =
+          Session.current(options.existing(), Console::say, request.patience())) {
         Reply reply =
             offer.ofRingKey(new KeyRequests(session, request.signing(), request.waitTime()), key);
         return Outcomes.report(

@@ -58,7 +58,7 @@ final class UpkeepOptions {
     List<Path> inputs = new ArrayList<>(CommandInputs.of(options, published));
     inputs.addAll(List.of(read));
     SignatureOutput target = SignatureOutput.of(output, /* withEvidence= */ false, force, inputs);
-    try (Session session = Session.current(options.existing(), Console::say)) {
+    try (Session session = Session.current(options.existing(), Console::say, request.patience())) {
       KeyUpkeep key =
           new KeyUpkeep(
               new KeyRequests(session, signing, request.waitTime()), published, target.signature());

@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.options;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.session.Proposer;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.client.internal.Patience;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -79,6 +80,15 @@ public final class ProposerOptions {
     return proposer(options).isPresent()
         ? open(options, Console::say)
         : Session.uncached(options.existing(), Console::say);
+  }
+
+  /** Opens the session of a command that waits. */
+  public Session open(RingOptions options, Listener listener, Patience patience)
+      throws IOException, InterruptedException {
+    Optional<Proposer> proposer = proposer(options);
+    return proposer.isPresent()
+        ? Session.of(proposer.get(), listener, patience)
+        : Session.open(options.existing(), listener).waitBy(patience);
   }
 
   public Session open(RingOptions options, Listener listener)

@@ -2,8 +2,10 @@ package io.countersign.deploy.cli.internal.options;
 
 import io.countersign.client.SigningOptions;
 import io.countersign.client.internal.Grants;
+import io.countersign.client.internal.Patience;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
@@ -11,6 +13,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Stack;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.ArgSpec;
@@ -38,6 +41,8 @@ public final class RequestOptions {
       converter = DurationConverter.Seconds.class,
       description = "How long to wait for the signature (default: 60s; a bare number is seconds).")
   private Duration wait = Duration.ZERO;
+
+  private @Nullable Patience patience;
 
   @Option(
       names = "--valid-for",
@@ -76,8 +81,17 @@ public final class RequestOptions {
     wait = Durations.parse(given, ChronoUnit.SECONDS);
   }
 
+  /** Returns what is left of the wait. */
   public Duration waitTime() {
-    return wait;
+    return patience().remaining();
+  }
+
+  /** Returns the command's one deadline, which its session must be given. */
+  public Patience patience() {
+    if (patience == null) {
+      patience = new Patience(wait, Console::say);
+    }
+    return patience;
   }
 
   /**

@@ -68,7 +68,7 @@ final class LatestCommand implements Callable<Integer> {
     Instant end = Statements.end(until);
     Path path = DocumentSource.filePath(file);
     try (Bundle bundle = Bundle.open(path);
-        Session session = Session.current(options.existing(), Console::say)) {
+        Session session = Session.current(options.existing(), Console::say, request.patience())) {
       ExpiryNotice.print(session, options.existing());
       Licensing licensing = new Licensing(session, key.keys().one(session), until);
       Latest latest = licensing.draftLatest(bundle, end);

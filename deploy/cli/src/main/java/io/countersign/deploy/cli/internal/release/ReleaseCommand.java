@@ -115,7 +115,7 @@ public final class ReleaseCommand implements Callable<Integer> {
     if (!JobSigning.isPending(target)) {
       target.requireReplaceable(content -> false);
     }
-    try (Session session = Session.current(options.existing(), Console::say);
+    try (Session session = Session.current(options.existing(), Console::say, request.patience());
         InputFile input = InputFile.of(source)) {
       ExpiryNotice.print(session, options.existing());
       Terms terms = new Terms(product, version, end, recipient.orElse(""));

@@ -3,11 +3,13 @@ package io.countersign.deploy.cli.internal.sign;
 import io.countersign.admin.internal.session.RequestOutcomes;
 import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.client.internal.Grants;
+import io.countersign.client.internal.Patience;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,7 +36,8 @@ public final class CancelCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     options.defaultToOnlyRing();
-    try (SigningSession session = oidc.openFor(request, options)) {
+    try (SigningSession session =
+        oidc.openFor(request, options, new Patience(Duration.ZERO, Console::say))) {
       RequestView view =
           RequestOutcomes.view(Grants.cancel(session.access(), session.requestId(request)));
       if (options.json()) {

@@ -12,6 +12,7 @@ import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.admin.internal.signing.SignatureDownload;
 import io.countersign.client.ClientException;
+import io.countersign.client.internal.Patience;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Reply;
 import io.countersign.coordinator.RequestView;
@@ -117,7 +118,8 @@ public final class DownloadCommand implements Callable<Integer> {
     if (isPerson()) {
       return withCard(source, state);
     }
-    try (SigningSession session = oidc.openFor(request, options)) {
+    try (SigningSession session =
+        oidc.openFor(request, options, new Patience(wait, Console::say))) {
       SignatureDownload download;
       try {
         download = SignatureDownload.of(session, request);

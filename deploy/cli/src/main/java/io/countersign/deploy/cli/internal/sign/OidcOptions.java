@@ -4,9 +4,10 @@ import io.countersign.admin.internal.session.OidcSession;
 import io.countersign.admin.internal.session.RequestIds;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.session.SigningSession;
-import io.countersign.client.SigningOptions;
+import io.countersign.client.internal.Patience;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.Ring;
@@ -50,34 +51,36 @@ public final class OidcOptions {
     return Stream.concat(connection.stream(), token.stream());
   }
 
-  public SigningSession open(String key, SigningOptions signing)
+  public SigningSession open(String key, RequestOptions request)
       throws IOException, InterruptedException {
-    return open(ring -> key, signing);
+    return open(ring -> key, request);
   }
 
-  SigningSession open(Function<Ring, String> key, SigningOptions signing)
+  SigningSession open(Function<Ring, String> key, RequestOptions request)
       throws IOException, InterruptedException {
-    if (signing.grant().isPresent()) {
+    if (request.signing().grant().isPresent()) {
       throw new CommandFailure(ExitCode.LOCAL, "a CI job has no grants: leave out --grant");
     }
-    return OidcSession.ofChosenKey(connection(), token, System.getenv(), key, Console::say);
+    return OidcSession.ofChosenKey(
+        connection(), token, System.getenv(), key, Console::say, request.patience());
   }
 
   /** Opens the session that signs with all of these keys: the job's, or else this machine's. */
-  SigningSession openForKeys(Collection<String> keys, RingOptions options)
+  SigningSession openForKeys(Collection<String> keys, RingOptions options, Patience patience)
       throws IOException, InterruptedException {
     return isGiven()
-        ? OidcSession.ofKeys(connection(), token, System.getenv(), keys, Console::say)
-        : Session.current(options.existing(), Console::say);
+        ? OidcSession.ofKeys(connection(), token, System.getenv(), keys, Console::say, patience)
+        : Session.current(options.existing(), Console::say, patience);
   }
 
   /** Opens the session in which an earlier request is found: the job's, or else this machine's. */
-  SigningSession openFor(String request, RingOptions options)
+  SigningSession openFor(String request, RingOptions options, Patience patience)
       throws IOException, InterruptedException {
     String digits = RequestIds.digits(request);
     return isGiven()
-        ? OidcSession.ofRequest(connection(), token, System.getenv(), digits, Console::say)
-        : Session.open(options.existing(), Console::say);
+        ? OidcSession.ofRequest(
+            connection(), token, System.getenv(), digits, Console::say, patience)
+        : Session.open(options.existing(), Console::say).waitBy(patience);
   }
 
   private Path connection() {

@@ -100,7 +100,7 @@ final class PublicKeyCommand implements Callable<Integer> {
     }
     try (Session session =
         openPgp
-            ? Session.current(options.existing(), Console::say)
+            ? Session.current(options.existing(), Console::say, request.patience())
             : Session.open(options.existing())) {
       Ring.KeySet key = session.key(name);
       Map<String, Object> result = new LinkedHashMap<>();

@@ -3,7 +3,6 @@ package io.countersign.deploy.cli.internal.sign;
 import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.admin.internal.file.InputFile;
 import io.countersign.admin.internal.file.SignatureOutput;
-import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.admin.internal.signing.FileJob;
@@ -234,8 +233,8 @@ public final class SignCommand implements PlainCommand {
             .orElse(FormatGroup.RAW);
     try (SigningSession session =
         oidc.isGiven()
-            ? oidc.open(ring -> keyOfJob(ring, group), signing)
-            : Session.current(options.existing(), Console::say)) {
+            ? oidc.open(ring -> keyOfJob(ring, group), request)
+            : Session.current(options.existing(), Console::say, request.patience())) {
       if (session instanceof Session own) {
         ExpiryNotice.print(own, options.existing());
       }
@@ -291,7 +290,8 @@ public final class SignCommand implements PlainCommand {
     SigningOptions signing = request.signing();
     ListedFiles listed = ListedFiles.of(SigningList.read(file));
     List<Path> inputs = CommandInputs.of(options, oidc.inputs().toArray(Path[]::new));
-    try (SigningSession session = oidc.openForKeys(listed.byKey().keySet(), options)) {
+    try (SigningSession session =
+        oidc.openForKeys(listed.byKey().keySet(), options, request.patience())) {
       if (session instanceof Session own) {
         ExpiryNotice.print(own, options.existing());
       }
@@ -364,7 +364,7 @@ public final class SignCommand implements PlainCommand {
     Document read =
         digest.isGiven()
             ? digest.document(algorithm).orElseThrow()
-            : source.read(RawSubject.hashes(algorithm));
+            : RawJob.read(source, keySet.record(), algorithm);
     ToBeSigned document =
         RawJob.toBeSigned(keySet, name(source), read, algorithm, files.size() < 2);
     return new RawJob(session, key, source.argument(), document, target).rereading(source);
@@ -396,13 +396,12 @@ public final class SignCommand implements PlainCommand {
     SignatureOutput target =
         destinations().of(List.of(source), Optional.empty(), CommandInputs.of(options)).get(0);
     target.signature().apartFromJson(options.json());
-    try (Session session = Session.open(options.existing(), Console::say)) {
-      RecordSync.refresh(session);
+    try (Session session = Session.current(options.existing(), Console::say, request.patience())) {
       ExpiryNotice.print(session, options.existing());
       Ring.KeySet keySet = chooseKey(session, FormatGroup.RAW);
       algorithm = fitted(algorithm, keySet);
       Document document =
-          byDigest.isPresent() ? byDigest.get() : source.read(RawSubject.hashes(algorithm));
+          byDigest.isPresent() ? byDigest.get() : RawJob.read(source, keySet.record(), algorithm);
       PendingRequests.Spec spec =
           RequestSpecs.of(
                   document, name(source), keySet, algorithm, signing.mode(), signing.validity())

@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.unlock;
 import io.countersign.admin.internal.approving.unlock.Unlocking;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.client.internal.Patience;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.NoteOption;
 import io.countersign.deploy.cli.internal.options.ProposerOptions;
@@ -50,7 +51,7 @@ public final class UnlockCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (Session session = who.open(options, Console::say)) {
+    try (Session session = who.open(options, Console::say, new Patience(wait, Console::say))) {
       RecordSync.refresh(session);
       Unlocking.Result result = new Unlocking(session, key).run(note.text(), wait);
       int exit = FailureHandler.exit(result.outcome()).code();
