@@ -237,9 +237,13 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   }
 
   /**
-   * Lets resharing and local changes begin once this coordinator serves and has read its journal.
+   * Lets CA requests, resharing and local changes begin once this coordinator serves and has read
+   * its journal.
    */
   private void reportRecovery() {
+    if (node.board.isServing() && !node.index.isReading()) {
+      node.parts.openRequestsRead().complete(true);
+    }
     if (!recovered && node.board.isServing() && node.index.isRecovered()) {
       recovered = true;
       node.parts.pauses().open().setComplete();

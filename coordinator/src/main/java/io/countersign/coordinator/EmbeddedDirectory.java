@@ -206,12 +206,12 @@ public final class EmbeddedDirectory implements RequestDirectory {
   }
 
   private List<String> allEnded() {
-    return journal.persistenceIds(PREFIX, EventSerializer::isEnding);
+    return journal.persistenceIds(PREFIX, EventSerializer::isLast);
   }
 
   @Override
   public List<String> open() {
-    return journal.persistenceIds(PREFIX, last -> !EventSerializer.isEnding(last));
+    return journal.persistenceIds(PREFIX, last -> !EventSerializer.isLast(last));
   }
 
   @Override

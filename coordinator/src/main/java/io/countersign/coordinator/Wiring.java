@@ -56,6 +56,7 @@ import io.countersign.protocol.internal.node.NoticeLog;
 import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.time.NodeClock;
 import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -215,6 +216,7 @@ final class Wiring {
                 ring,
                 setup.clock(),
                 (device, message) -> channel.tell(new SecureChannel.Send(device, message))),
+            new CompletableFuture<>(),
             fromRequests);
     this.requests =
         new RequestActors<>(

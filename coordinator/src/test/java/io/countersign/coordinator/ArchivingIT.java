@@ -167,7 +167,7 @@ class ArchivingIT {
       assertThat(events)
           .usingRecursiveComparison()
           .isEqualTo(JournalArchive.source(stored.resolve(FileJournalStore.NAME)).events(id));
-      assertThat(events).last().matches(event -> EventSerializer.isEnding(event.manifest()));
+      assertThat(events).last().matches(event -> EventSerializer.isLast(event.manifest()));
     }
   }
 

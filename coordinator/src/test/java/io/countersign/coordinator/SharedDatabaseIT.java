@@ -240,6 +240,48 @@ class SharedDatabaseIT {
   }
 
   @Test
+  void theNextLifeReleasesACommittedSignatureUnaskedAndWithoutDevices() throws Exception {
+    Database first = prepared();
+    Database second = life(first, "second");
+    SignedRequest request =
+        RING.request(
+            DOCUMENT, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, "parallel", Instant.now());
+    execute(
+        first,
+        "ALTER TABLE event_journal ADD CONSTRAINT halt CHECK (event_ser_manifest NOT LIKE 'signed/%')");
+    try (Lease former = new Lease(first, "c-1", "here:1");
+        Lease next = new Lease(second, "c-2", "here:2")) {
+      assertThat(former.take()).isTrue();
+      try (FakeNet net = new FakeNet(RING);
+          TestCoordinator halted = TestCoordinator.standby(RING, net, folder.resolve("1"), first)) {
+        halted.system().tell(new CoordinatorCommand.Serve(new SharedJournal(first).requests()));
+        halted.submit(request, DOCUMENT);
+        awaitEvent(first, "combined/1");
+      }
+      former.leave();
+      assertThat(takes(next)).isTrue();
+      execute(second, "ALTER TABLE event_journal DROP CONSTRAINT halt");
+      try (FakeNet net = new FakeNet(RING);
+          TestCoordinator successor =
+              TestCoordinator.standby(RING, net, folder.resolve("2"), second)) {
+        net.cut();
+        successor.system().tell(new CoordinatorCommand.Serve(new SharedJournal(second).requests()));
+        awaitEvent(second, "signed/3");
+
+        assertThat(successor.found(request.id(), TIMEOUT).signature()).isPresent();
+      }
+    }
+  }
+
+  private static void awaitEvent(Database database, String manifest) throws Exception {
+    Instant end = Instant.now().plus(TIMEOUT);
+    while (count(database, "LIKE 'request|%' AND event_ser_manifest = '" + manifest + "'") == 0) {
+      assertThat(Instant.now()).as(manifest).isBefore(end);
+      Thread.sleep(20);
+    }
+  }
+
+  @Test
   void theNextLifeHasTheCaDatabaseAndTheFormerCannotWriteToIt() throws Exception {
     TestRing made = TestRing.shared(2, 3, 2, 2);
     TestPurposes.revise(made, made.ring(), false, "x509", "crl");

@@ -16,7 +16,6 @@ import io.countersign.coordinator.internal.request.TransientState;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -137,15 +136,14 @@ public final class RequestOnBench {
 
   /** Returns the evidence of a signed request, with a release entry of the given time. */
   public EvidenceFile evidence(Instant at, UnaryOperator<String> statement) {
-    RequestEvent.Signed signed = (RequestEvent.Signed) stored.ending().orElseThrow();
-    LogEntry entry =
-        AuditEntries.of(List.of(signed), stored, Optional.empty(), core.ring().sequence()).get(0);
-    RequestState logged = RequestState.EMPTY;
-    for (RequestEvent event : journal) {
-      RequestEvent written =
-          event.equals(signed) ? signed.logged(LogRecord.of(at, entry).line(), "") : event;
-      logged = logged.apply(written, core.ring());
+    RequestState committed = RequestState.EMPTY;
+    for (RequestEvent event : journal.subList(0, journal.size() - 1)) {
+      committed = committed.apply(event, core.ring());
     }
+    var released =
+        new RequestInput.Released(LogRecord.of(at, AuditEntries.release(committed)).line(), "");
+    var context = new StepContext(at, at, at, Health.NOTHING, true, true, LatencyEstimator.UNKNOWN);
+    RequestState logged = core.step(committed, TransientState.NONE, released, context).stored();
     return EvidenceWriter.of(logged, core.ring(), statement).file();
   }
 
@@ -213,6 +211,9 @@ public final class RequestOnBench {
       if (event instanceof RequestEvent.AttemptFailed failed) {
         failures.add(failure(failed, before));
       }
+    }
+    if (stored.combined().isPresent()) {
+      sent.addAll(step(new RequestInput.Released("", ""), now));
     }
     return sent;
   }

@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Refusals;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +18,7 @@ import java.util.Optional;
  * The log entry, of kind {@link #KIND}, that a coordinator writes before it releases a signature.
  *
  * @param coordinator name of the coordinator
- * @param at the time, by its clock
+ * @param at when it checked and committed the signature, by its clock
  * @param request id of the request, 64 hex digits
  * @param attempt the successful attempt
  * @param devices names, in signing order
@@ -34,6 +35,13 @@ public record Release(
     long ringRecord) {
   /** The log entry's kind. */
   public static final String KIND = "signature-released";
+
+  /**
+   * The body's field for when the signature was committed, in seconds since 1970. After a crash the
+   * entry may be much later, even after the request's validity. Up to release 0.8.0 the entry came
+   * first, and has no such field.
+   */
+  public static final String COMBINED = "combined";
 
   /** Returns the log entry's body. */
   public static Map<String, Object> body(
@@ -61,13 +69,13 @@ public record Release(
       }
       return new Release(
           signed.node(),
-          record.at(),
+          record.has(COMBINED) ? Instant.ofEpochSecond(record.number(COMBINED)) : record.at(),
           record.request().orElse(""),
           record.number("attempt"),
           record.texts("devices"),
           record.text("signature"),
           record.number("record"));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | DateTimeException e) {
       throw new EvidenceException(
           "log", "the log line is not a signature release: " + e.getMessage());
     }

@@ -202,6 +202,20 @@ class EvidenceCheckIT {
       assertThat(checkAt(AT.minusSeconds(121))).isEqualTo("request:not-yet");
     }
 
+    @Test
+    void wasValidWhenItsSignatureWasCommittedHoweverLateTheReleaseIsLogged() {
+      assertThat(checkCommittedAt(AT.getEpochSecond())).isEqualTo("good");
+      assertThat(checkCommittedAt(AT.getEpochSecond() + 3600 + 121)).isEqualTo("request:expired");
+      assertThat(checkCommittedAt(Long.MAX_VALUE >> 11)).isEqualTo("request:expired");
+    }
+
+    private static String checkCommittedAt(long seconds) {
+      Instant logged = AT.plusSeconds(86_400);
+      var body = body(Release.COMBINED, seconds);
+      return check(
+          file -> file.put("log", TestEvidence.logged(RING, logged, REQUEST, Release.KIND, body)));
+    }
+
     private static String checkAt(Instant released) {
       return check(file ->
           file.put(

@@ -50,6 +50,7 @@ public final class CaDatabase {
   /**
    * The right to sign a key's next CRL, or one serial number.
    *
+   * @param name empty if no rule applies to the content
    * @param digest of the content
    */
   private record Reservation(String folder, String name, String digest, Octets request) {}
@@ -101,13 +102,65 @@ public final class CaDatabase {
   }
 
   /**
-   * Checks an input against what the key has signed. Content that it has signed before passes, so
-   * that a request can resume after a crash.
+   * Checks an input against what the key has signed. Content that it has signed before passes only
+   * if the signature would be the same, or if this is the request that signed it.
    *
    * @return the name under which it will be stored; empty if no rule applies to it
    * @throws EvidenceException {@code ca:serial}, {@code ca:crl-order}, {@code ca:compromised-key}
    */
   Optional<String> check(SigningInput input) throws IOException {
+    requireOneSignature(input, stored(input).filter(entry -> !entry.request().equals(input.id())));
+    return checkRules(input);
+  }
+
+  private static void requireOneSignature(SigningInput input, Optional<CaEntry> stored) {
+    if (stored.isPresent() && !input.repeatsSignatureOf(stored.get().request())) {
+      throw secondSignature(input, "has signed", stored.get().request());
+    }
+  }
+
+  private static EvidenceException secondSignature(SigningInput input, String verb, Octets first) {
+    return new EvidenceException(
+        input.isCrl() ? CrlSuccession.CHECK : SERIAL,
+        "key %s %s this %s in request %s, and a second signature would differ: fetch that one, or choose a new %s"
+            .formatted(
+                input.key().name(),
+                verb,
+                input.isCrl() ? "CRL" : "certificate",
+                first,
+                input.isCrl() ? "number" : "serial"));
+  }
+
+  /** Returns the stored certificate or CRL that has an input's content. */
+  private Optional<CaEntry> stored(SigningInput input) throws IOException {
+    if (input.isCrl()) {
+      return read(folderOf(input.key()), CRL).filter(input::isContentOf);
+    }
+    Optional<String> name = serialName(input);
+    if (name.isEmpty()) {
+      return Optional.empty();
+    }
+    String folder =
+        Inventory.folderOf(input.key(), input.isSsh() ? CertificateType.SSH : CertificateType.X509);
+    Optional<CaEntry> first = inventory.read(folder, name.get()).filter(input::isContentOf);
+    return first.isPresent() ? first : inventory.read(folder, furtherName(name.get(), input));
+  }
+
+  /** Returns the name of a certificate's serial number; empty for other content. */
+  private static Optional<String> serialName(SigningInput input) {
+    Optional<BigInteger> serial =
+        input.isSsh()
+            ? input.sshCertificate().map(it -> new BigInteger(Long.toUnsignedString(it.serial())))
+            : input.certificate().map(tbs -> tbs.getSerialNumber().getValue());
+    return serial.map(Inventory::nameOf);
+  }
+
+  /** A key without a chain may sign several certificates with one serial number. */
+  private static String furtherName(String name, SigningInput input) {
+    return name + "x" + input.content().sha256().hex();
+  }
+
+  private Optional<String> checkRules(SigningInput input) throws IOException {
     if (input.isSsh()) {
       checkSsh(input);
       return Optional.empty();
@@ -123,8 +176,7 @@ public final class CaDatabase {
     if (certificate.isEmpty()) {
       return;
     }
-    String name =
-        Inventory.nameOf(new BigInteger(Long.toUnsignedString(certificate.get().serial())));
+    String name = serialName(input).orElseThrow();
     if (inventory
         .read(Inventory.folderOf(input.key(), CertificateType.SSH), name)
         .filter(input::isContentOf)
@@ -208,16 +260,21 @@ public final class CaDatabase {
    * @throws EvidenceException as {@link #check}, also if a conflicting input is being signed
    */
   void reserve(Object holder, SigningInput input) throws IOException {
-    Optional<String> name = check(input);
-    if (name.isEmpty()) {
+    // Release 0.8.0 stored a result before it was journalled, so this very request may have one.
+    requireOneSignature(input, stored(input));
+    Reservation wanted = reservation(input, checkRules(input).orElse(""));
+    if (!input.isCrl() && serialName(input).isEmpty()) {
       return;
     }
-    Reservation wanted =
-        new Reservation(folderOf(input.key()), name.get(), input.request().digest(), input.id());
     for (Reservation held : reservations.values()) {
-      if (held.folder().equals(wanted.folder())
-          && held.name().equals(wanted.name())
-          && !held.digest().equals(wanted.digest())) {
+      if (!held.folder().equals(wanted.folder()) || held.request().equals(input.id())) {
+        continue;
+      }
+      if (held.digest().equals(wanted.digest())) {
+        if (!input.repeatsSignatureOf(held.request())) {
+          throw secondSignature(input, "is signing", held.request());
+        }
+      } else if (!wanted.name().isEmpty() && held.name().equals(wanted.name())) {
         throw input.isCrl()
             ? new EvidenceException(
                 CrlSuccession.CHECK,
@@ -232,6 +289,16 @@ public final class CaDatabase {
     reservations.put(holder, wanted);
   }
 
+  /** Reserves without a check, for an input that is signed already and not yet stored. */
+  void hold(Object holder, SigningInput input) {
+    reservations.put(
+        holder, reservation(input, input.isCrl() ? CRL : serialName(input).orElse("")));
+  }
+
+  private static Reservation reservation(SigningInput input, String name) {
+    return new Reservation(folderOf(input.key()), name, input.request().digest(), input.id());
+  }
+
   /** Runs on the thread that reserves. */
   boolean isSigningCrl(Ring.KeySet key) {
     return reservations.values().stream()
@@ -243,10 +310,8 @@ public final class CaDatabase {
   }
 
   /**
-   * Joins an input with its signature, and stores the result if it is a certificate or CRL.
-   *
-   * <p>It replaces what the same request has stored before. A coordinator that stops before it has
-   * journalled an Ed25519 signature gets another, and the requester receives only that one.
+   * Joins an input with its signature, and stores the result if it is a certificate or CRL. It may
+   * be repeated, and never replaces a stored signature.
    */
   void record(SigningInput input, Octets signature) throws IOException {
     if (input.isCrl()) {
@@ -284,7 +349,7 @@ public final class CaDatabase {
     }
   }
 
-  /** Returns the stored entry, which is an earlier request's if that has the same content. */
+  /** Returns the stored entry, which is the earlier one if that has the same content. */
   private CaEntry store(
       SigningInput input, CertificateType type, BigInteger serial, CaEntry finished)
       throws IOException {
@@ -292,12 +357,11 @@ public final class CaDatabase {
     String name = Inventory.nameOf(serial);
     Optional<CaEntry> earlier = inventory.read(folder, name);
     if (earlier.isPresent() ? !input.isContentOf(earlier.get()) : isArchived(folder, name)) {
-      // A key without a chain may sign several certificates with one serial number.
-      name += "x" + input.content().sha256().hex();
+      name = furtherName(name, input);
       earlier = inventory.read(folder, name);
     }
     // Written again if it exists, because a failed write may have left it visible but not durable.
-    CaEntry entry = earlier.filter(it -> !it.request().equals(input.id())).orElse(finished);
+    CaEntry entry = earlier.orElse(finished);
     inventory.store(input.key(), type, name, entry);
     onStored.accept(input.key(), CopyLine.nameOf(type, name));
     return entry;
@@ -317,8 +381,7 @@ public final class CaDatabase {
     Optional<CaEntry> newest = read(folderOf(input.key()), CRL);
     CaEntry entry = input.finished(next.get().fields().getSignature(), signature);
     if (newest.isPresent() && input.isContentOf(newest.get())) {
-      CaEntry kept = newest.filter(it -> !it.request().equals(input.id())).orElse(entry);
-      storage.write(folderOf(input.key()), CRL, kept.encode());
+      storage.write(folderOf(input.key()), CRL, newest.get().encode());
     } else if (newest.isEmpty()
         || !CrlSuccession.isBehind(TbsCrl.ofSigned(newest.get().der()), next.get())) {
       compromised.follow(input.key(), newest, entry);

@@ -259,6 +259,11 @@ public final class CaService implements akka.actor.Extension {
                 .orElseGet(() -> CompletableFuture.completedFuture(refusal)));
   }
 
+  /** Reserves without a check, for an input that is signed already and not yet stored. */
+  public void hold(Object holder, SigningInput input) {
+    threads.writer().execute(() -> database.hold(holder, input));
+  }
+
   public void release(Object holder) {
     threads.writer().execute(() -> database.release(holder));
   }

@@ -50,15 +50,27 @@ public record SigningInput(Ring.KeySet key, Octets id, SigningRequest request, O
   /** Returns the input of a request that concerns the CA database, else empty. */
   public static Optional<SigningInput> of(
       Ring.KeySet key, SignedRequest signed, Optional<Octets> content) {
-    SigningRequest request = signed.request();
-    boolean concerned =
-        !key.name().equals(RingRecord.SWA)
-            && (RequestKind.of(request) == RequestKind.X509
-                || RequestKind.of(request) == RequestKind.CRL
-                || RequestKind.of(request) == RequestKind.SSH);
     return content
-        .filter(bytes -> concerned)
-        .map(bytes -> new SigningInput(key, signed.id(), request, bytes));
+        .filter(_ -> concerns(key, signed.request()))
+        .map(bytes -> new SigningInput(key, signed.id(), signed.request(), bytes));
+  }
+
+  /** Returns true if a request concerns the CA database. */
+  public static boolean concerns(Ring.KeySet key, SigningRequest request) {
+    RequestKind kind = RequestKind.of(request);
+    return !key.name().equals(RingRecord.SWA)
+        && (kind == RequestKind.X509 || kind == RequestKind.CRL || kind == RequestKind.SSH);
+  }
+
+  /**
+   * Returns true if signing this gives the signature that a request got for the same content. A PSS
+   * salt follows from the request's id, and each attempt of an Ed25519 key has new nonces.
+   */
+  boolean repeatsSignatureOf(Octets other) {
+    return switch (KeyType.of(request.algorithm())) {
+      case RSA -> !request.algorithm().isPss() || id.equals(other);
+      case ED25519 -> false;
+    };
   }
 
   boolean isCrl() {

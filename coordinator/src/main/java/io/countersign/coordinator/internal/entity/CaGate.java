@@ -18,20 +18,49 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Ties a request for a certificate or CRL to the CA database. No device hears of an attempt until
- * the database has reserved the serial number or the next CRL for it, and the signature is stored
- * there before it is journalled. Other requests pass untouched. Runs on the request actor's thread.
+ * the database has reserved the serial number or the next CRL for it, and the committed result is
+ * stored there before the request ends. Other requests pass untouched. Runs on the request actor's
+ * thread.
+ *
+ * <p>A reservation belongs to the request and outlives its actor, because a journal write that
+ * seemed to fail may have committed a signature.
  */
 final class CaGate {
+  private final Octets id;
+  private final CompletionStage<Boolean> openRequestsRead;
   private final ActorContext<RequestCommand> context;
   private final Map<String, RequestEffect> withheld = new LinkedHashMap<>();
 
-  /** Identifies the reservation, which lasts while attempts are running; null otherwise. */
+  /** Identifies this actor's work on the database while attempts are running; null otherwise. */
   private volatile @Nullable Object reservation;
 
   private boolean granted;
 
-  CaGate(ActorContext<RequestCommand> context) {
+  /** True if the database may have a reservation for this request. */
+  private boolean mayHold;
+
+  /**
+   * @param openRequestsRead new reservations wait for it, so that the results which the journal has
+   *     committed get theirs first
+   */
+  CaGate(
+      Octets id, CompletionStage<Boolean> openRequestsRead, ActorContext<RequestCommand> context) {
+    this.id = id;
+    this.openRequestsRead = openRequestsRead;
     this.context = context;
+  }
+
+  /** Makes the reservation agree with the journal. Call it before the request is published. */
+  void recovered(RequestState stored) {
+    forget();
+    mayHold =
+        stored.request().filter(it -> SigningInput.concerns(it.key(), it.request())).isPresent();
+    if (!stored.running()) {
+      release();
+    } else if (mayHold && stored.combined().isPresent()) {
+      reservation = new Object();
+      inputOf(stored).ifPresent(input -> service().hold(id, input));
+    }
   }
 
   /** Returns the effects that may be carried out now, given the state that they follow from. */
@@ -62,8 +91,11 @@ final class CaGate {
   private void reserve(SigningInput input) {
     Object own = new Object();
     reservation = own;
+    mayHold = true;
+    CaService service = service();
     context.pipeToSelf(
-        service().reserve(own, input, () -> own.equals(reservation)),
+        openRequestsRead.thenCompose(
+            _ -> service.reserve(id, input, () -> own.equals(reservation))),
         (refusal, neverFails) -> new RequestCommand.CaChecked(own, refusal));
   }
 
@@ -80,15 +112,10 @@ final class CaGate {
     return waited;
   }
 
-  /**
-   * Extends a step's audit write by storing its signature, if it has one.
-   *
-   * @param before the state before the step, which still has the content
-   */
-  <T> CompletionStage<T> thenRecord(
-      CompletionStage<T> logged, RequestState before, RequestState after) {
-    Optional<Octets> signature = after.signature();
-    Optional<SigningInput> input = signature.isPresent() ? inputOf(before) : Optional.empty();
+  /** Extends the audit write of a committed signature by storing its certificate or CRL. */
+  <T> CompletionStage<T> thenRecord(CompletionStage<T> logged, RequestState committed) {
+    Octets signature = committed.combined().orElseThrow().signature();
+    Optional<SigningInput> input = inputOf(committed);
     if (input.isEmpty()) {
       return logged;
     }
@@ -96,17 +123,22 @@ final class CaGate {
     CaService service = service();
     return logged.thenCompose(records ->
         service
-            .record(input.get(), signature.get(), () -> own.equals(reservation))
+            .record(input.get(), signature, () -> own.equals(reservation))
             .thenApply(stored -> records));
   }
 
-  void release() {
-    Object own = reservation;
-    if (own != null) {
-      reservation = null;
-      granted = false;
-      withheld.clear();
-      service().release(own);
+  /** Abandons this actor's work on the database. The reservation stays. */
+  void forget() {
+    reservation = null;
+    granted = false;
+    withheld.clear();
+  }
+
+  private void release() {
+    forget();
+    if (mayHold) {
+      mayHold = false;
+      service().release(id);
     }
   }
 

@@ -9,8 +9,8 @@ import io.countersign.coordinator.internal.event.MandateState;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.request.RequestInput;
 import io.countersign.coordinator.internal.support.Replies;
-import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Grant;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -86,11 +86,13 @@ public final class MandateRouter<M> {
       return Behaviors.same();
     }
     Set<Octets> others = openUses.get(mandateId);
-    if (others != null && others.remove(id) && others.isEmpty()) {
+    boolean wasOpen = others != null && others.remove(id);
+    if (others != null && others.isEmpty()) {
       openUses.remove(mandateId);
     }
-    if (mandate != null
-        && mandate.resolved().mandate().terms() instanceof Batch
+    // After a restart, an entry whose signature is committed may end before its batch is read.
+    if ((mandate != null || wasOpen)
+        && RequestKind.of(cover.mandate().request()) == RequestKind.BATCH
         && notice.use().signature().isPresent()) {
       index
           .running(mandateId)

@@ -30,12 +30,14 @@ import io.countersign.coordinator.internal.support.Backlog;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -45,6 +47,10 @@ import org.jspecify.annotations.Nullable;
  * The event-sourced actor around {@link RequestCore}: one per request, and the only writer of the
  * persistence id {@code request|id}. For each step it writes the audit entries (I7), then persists
  * the events (I6), then carries out the effects and answers waiting clients.
+ *
+ * <p>A signature takes the other order, because a second attempt may give another. It is persisted
+ * first, and then {@linkplain #release released}, which recovery repeats until the request has
+ * ended.
  */
 final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEvent, RequestState> {
   private static final Duration RESTART_MIN = Duration.ofMillis(200);
@@ -52,8 +58,12 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   private static final double RESTART_SPREAD = 0.2;
   private static final int RESTARTS_MAX = 8;
 
-  /** A step whose audit entries are not synced yet. */
-  private record Unrecorded(long number, RequestCore.Step step, Consumer<RequestState> then) {}
+  /** Audit entries that are not synced yet, and what follows them. */
+  private record Unrecorded(long number, Sequel sequel) {}
+
+  private interface Sequel {
+    Effect<RequestEvent, RequestState> after(List<LogRecord> records);
+  }
 
   private final Octets id;
   private final RequestServices parts;
@@ -91,7 +101,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     this.context = context;
     this.steps = new RequestSteps(parts, context.getSelf(), timers);
     this.effects = new EffectRunner(id, parts, context);
-    this.authority = new CaGate(context);
+    this.authority = new CaGate(id, parts.openRequestsRead(), context);
     this.shown = new RequestPublisher(id, parts, context);
     this.answers = new RequestAnswers(id, parts, steps, shown);
   }
@@ -119,7 +129,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   public SignalHandler<RequestState> signalHandler() {
     return newSignalHandlerBuilder()
         .onSignal(RecoveryCompleted.class, (stored, signal) -> onRecovered(stored))
-        .onSignal(PreRestart.class, (stored, signal) -> authority.release())
+        .onSignal(PreRestart.class, (stored, signal) -> authority.forget())
         .onSignal(PostStop.class, (stored, signal) -> onStop())
         .build();
   }
@@ -167,12 +177,12 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
 
   private void onStop() {
     steps.leaveSlots();
-    authority.release();
+    authority.forget();
   }
 
   private void onRecovered(RequestState stored) {
     backlog.recovered();
-    authority.release();
+    authority.recovered(stored);
     steps.forget();
     unrecorded = null;
     shown.forget();
@@ -195,9 +205,10 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   }
 
   private void resume(RequestState stored) {
-    if (stored.isOpen()) {
+    if (stored.isUndecided()) {
       context.getSelf().tell(new RequestCommand.Begin());
     } else {
+      release(stored);
       shown.tell(stored, steps.progress(), steps.quorumView(stored));
       applyRecord(stored);
     }
@@ -399,21 +410,42 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
       then.accept(stored);
       return Effect().none();
     }
-    List<LogEntry> entries =
-        AuditEntries.of(step.events(), step.stored(), step.mandate(), step.ringRecord());
+    List<LogEntry> entries = AuditEntries.of(step.events(), step.stored());
     if (entries.isEmpty()) {
-      return store(step, step.events(), then);
+      return store(step, then);
     }
+    await(log(entries), _ -> store(step, then));
+    return Effect().none();
+  }
+
+  /**
+   * Logs a committed signature, if there is one, stores its certificate or CRL, and ends the
+   * request. Other messages wait meanwhile, so nobody is told that a later refusal was taken.
+   */
+  private void release(RequestState stored) {
+    if (stored.combined().isPresent()) {
+      await(
+          authority.thenRecord(log(List.of(AuditEntries.release(stored))), stored),
+          records -> {
+            String line = records.getFirst().line();
+            return take(stored, new RequestInput.Released(line, parts.evidence().statement(line)));
+          });
+    }
+  }
+
+  private CompletionStage<List<LogRecord>> log(List<LogEntry> entries) {
+    return parts.log().submit(entries, context.getExecutionContext());
+  }
+
+  private void await(CompletionStage<List<LogRecord>> logged, Sequel sequel) {
     long number = ++recordings;
-    unrecorded = new Unrecorded(number, step, then);
+    unrecorded = new Unrecorded(number, sequel);
     context.pipeToSelf(
-        authority.thenRecord(
-            parts.log().submit(entries, context.getExecutionContext()), stored, step.stored()),
+        logged,
         (records, failure) ->
             failure == null
                 ? new RequestCommand.Recorded(number, records)
                 : new RequestCommand.LogLost(failure));
-    return Effect().none();
   }
 
   private Effect<RequestEvent, RequestState> onRecorded(RequestCommand.Recorded message) {
@@ -422,9 +454,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
       return Effect().none(); // Left over from before a restart.
     }
     unrecorded = null;
-    List<RequestEvent> logged =
-        AuditEntries.logged(waited.step().events(), message.records(), parts.evidence()::statement);
-    return store(waited.step(), logged, waited.then());
+    return waited.sequel().after(message.records());
   }
 
   /** Drops the step. The coordinator halts and stops this actor (I7). */
@@ -434,15 +464,19 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   }
 
   private Effect<RequestEvent, RequestState> store(
-      RequestCore.Step step, List<RequestEvent> events, Consumer<RequestState> then) {
+      RequestCore.Step step, Consumer<RequestState> then) {
     return Effect()
-        .persist(events)
+        .persist(step.events())
         .thenRun((RequestState after) -> {
-          count(events, after);
+          count(step.events(), after);
           steps.stored(step);
           shown.keepProhibition(after);
           effects.run(authority.pass(after, step.effects()));
-          answers.after(after, step);
+          if (after.combined().isPresent()) {
+            release(after);
+          } else {
+            answers.after(after, step);
+          }
           then.accept(after);
         });
   }

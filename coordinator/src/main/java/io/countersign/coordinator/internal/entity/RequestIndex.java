@@ -220,7 +220,7 @@ public final class RequestIndex {
   }
 
   /** Returns true until every open request of the journal is recovered. */
-  boolean isReading() {
+  public boolean isReading() {
     return !unread.isEmpty();
   }
 

@@ -24,6 +24,7 @@ import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Clock;
 import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
@@ -39,6 +40,7 @@ import java.util.stream.Stream;
  * @param slots limits concurrent attempts to the window
  * @param copies limits the bytes of documents in transit to approvers
  * @param order the requests that compete for the next record
+ * @param openRequestsRead completes once this coordinator serves, and has read all open requests
  */
 public record RequestServices(
     RequestCore core,
@@ -62,6 +64,7 @@ public record RequestServices(
     CardUses cards,
     ConsentBook consents,
     PauseRelay pauses,
+    CompletableFuture<Boolean> openRequestsRead,
     ActorRef<RequestNotice> parent) {
 
   /** Returns a test of a request's key and requester, true if an approver may see the request. */

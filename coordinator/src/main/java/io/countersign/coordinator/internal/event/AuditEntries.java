@@ -5,7 +5,6 @@ import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.internal.request.Refusals;
 import io.countersign.protocol.log.LogEntry;
-import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.offline.Release;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
@@ -13,8 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /**
  * Maps a request's events to audit log entries (I7). Approvals, and failed attempts without a
@@ -31,7 +28,7 @@ public final class AuditEntries {
   /** Entry kind: the coordinator found a device's value to be wrong. */
   static final String CULPRIT = "culprit-found";
 
-  /** Entry kind: a verified signature is about to be released. */
+  /** Entry kind: a committed signature is about to be released. */
   static final String RELEASED = Release.KIND;
 
   /** Entry kind: a request will not be signed. */
@@ -55,27 +52,15 @@ public final class AuditEntries {
   private AuditEntries() {}
 
   /**
-   * Returns the audit entries for one step.
+   * Returns the audit entries that precede the events of one step.
    *
    * @param events the step's events, not yet persisted
    * @param after the state after them
-   * @param mandate the batch or grant that the request is made under, if that is known
-   * @param ringRecord sequence number of the current configuration record
    */
-  public static List<LogEntry> of(
-      List<RequestEvent> events,
-      RequestState after,
-      Optional<RequestState> mandate,
-      long ringRecord) {
+  public static List<LogEntry> of(List<RequestEvent> events, RequestState after) {
     List<LogEntry> entries = new ArrayList<>();
     for (RequestEvent event : events) {
       switch (event) {
-        case RequestEvent.Signed e -> {
-          Map<String, Object> body = released(e, after, ringRecord);
-          (after.isUse() ? mandate : Optional.of(after))
-              .ifPresent(decided -> body.put(Refusals.FIELD, Refusals.lines(decided.declined())));
-          entries.add(entry(RELEASED, after.resolved(), body));
-        }
         case RequestEvent.Covered e -> {
           String id = after.mandate().cover().orElseThrow().mandate().id().hex();
           entries.add(entry(COVERED, after.resolved(), Map.of("mandate", id, "slot", e.slot())));
@@ -94,24 +79,17 @@ public final class AuditEntries {
   }
 
   /**
-   * Returns the events with the audit log's release line added to the {@code Signed} event, as
-   * evidence.
-   *
-   * @param statement signs a statement that a line is in the log
+   * Returns the entry that releases a committed signature. It follows from the journal alone, so
+   * every coordinator that repeats it after a crash logs the same.
    */
-  public static List<RequestEvent> logged(
-      List<RequestEvent> events, List<LogRecord> records, UnaryOperator<String> statement) {
-    Optional<String> line =
-        records.stream()
-            .filter(record -> record.kind().equals(RELEASED))
-            .map(LogRecord::line)
-            .findFirst();
-    return events.stream()
-        .map(e ->
-            e instanceof RequestEvent.Signed s
-                ? s.logged(line.orElseThrow(), statement.apply(line.get()))
-                : e)
-        .toList();
+  public static LogEntry release(RequestState committed) {
+    RequestEvent.Combined made = committed.combined().orElseThrow();
+    List<String> devices = names(committed.last().orElseThrow().order(), committed.resolved());
+    Map<String, Object> body =
+        Release.body(made.attempt(), devices, made.signature(), made.ringRecord());
+    body.put(Release.COMBINED, made.at());
+    body.put(Refusals.FIELD, made.refused());
+    return entry(RELEASED, committed.resolved(), body);
   }
 
   private static void add(List<LogEntry> entries, RequestEvent event, ResolvedRequest resolved) {
@@ -131,6 +109,8 @@ public final class AuditEntries {
       entries.add(entry(EXPIRED, resolved, Map.of("notAfter", resolved.request().notAfter())));
     } else if (!(event instanceof RequestEvent.ApprovalsGathered
         || event instanceof RequestEvent.AgentDeclined
+        || event instanceof RequestEvent.Combined
+        || event instanceof RequestEvent.Signed
         || event instanceof RequestEvent.SlotUsed
         || event instanceof RequestEvent.AnswerGiven
         || event instanceof RequestEvent.AnswersChecked
@@ -190,13 +170,6 @@ public final class AuditEntries {
       int attempt, RequestEvent.Exclusion culprit, ResolvedRequest resolved) {
     return Map.of(
         "attempt", attempt, "device", resolved.nameOf(culprit.device()), "check", culprit.check());
-  }
-
-  private static Map<String, Object> released(
-      RequestEvent.Signed event, RequestState after, long ringRecord) {
-    List<Integer> order = after.last().map(RequestEvent.AttemptPlanned::order).orElse(List.of());
-    return Release.body(
-        event.attempt(), names(order, after.resolved()), event.signature(), ringRecord);
   }
 
   private static List<String> names(List<Integer> devices, ResolvedRequest resolved) {

@@ -23,6 +23,7 @@ public final class EventSerializer extends JacksonEventSerializer {
           Map.entry("dissented/1", RequestEvent.Dissented.class),
           Map.entry("attempt-planned/1", RequestEvent.AttemptPlanned.class),
           Map.entry("attempt-failed/1", RequestEvent.AttemptFailed.class),
+          Map.entry("combined/1", RequestEvent.Combined.class),
           Map.entry("signed/1", RequestEvent.Signed.class),
           Map.entry("signed/2", RequestEvent.Signed.class),
           Map.entry("signed/3", RequestEvent.Signed.class),
@@ -40,8 +41,16 @@ public final class EventSerializer extends JacksonEventSerializer {
     super(system, TYPES);
   }
 
-  /** Returns true if an event with this manifest is the last one of its request. */
+  /**
+   * Returns true if an event with this manifest decides how its request ends, so that nothing may
+   * fail the request any more. A signature may still have to be released: see {@link #isLast}.
+   */
   public static boolean isEnding(String manifest) {
+    return isLast(manifest) || manifest.startsWith("combined/");
+  }
+
+  /** Returns true if an event with this manifest is the last one of its request. */
+  public static boolean isLast(String manifest) {
     return manifest.startsWith("signed/")
         || manifest.startsWith("failed/")
         || manifest.startsWith("expired/");

@@ -100,13 +100,42 @@ public sealed interface RequestEvent {
   }
 
   /**
-   * The request is signed. Created only from a verified {@link
-   * io.countersign.protocol.thresholdrsa.Signature} (I4).
+   * The request has its one signature. This is the commit point (I6): nothing logs, stores or
+   * returns the signature before it, and only {@link Signed} can follow. Created only from a
+   * verified {@link io.countersign.protocol.thresholdrsa.Signature} (I4).
    *
    * @param partials the values of a parallel attempt; otherwise empty
    * @param hops the values of a serial attempt, in order; otherwise empty
-   * @param line the audit log line of the release, without line feed; empty until it is written,
-   *     and in version 1
+   * @param ringRecord sequence number of the configuration record under which it was checked
+   * @param refused the standing refusals of the request, or of its batch or grant, for the log
+   */
+  record Combined(
+      int attempt,
+      Octets header,
+      Octets signature,
+      List<DeviceProtocol.Vote> votes,
+      List<Partial> partials,
+      List<DeviceProtocol.Hop> hops,
+      long ringRecord,
+      List<String> refused,
+      long at)
+      implements RequestEvent {
+    public Combined {
+      votes = List.copyOf(votes);
+      partials = List.copyOf(partials);
+      hops = List.copyOf(hops);
+      refused = List.copyOf(refused);
+    }
+  }
+
+  /**
+   * The signature is released: it is logged, and a certificate or CRL is in the CA database. After
+   * {@link Combined}, the votes and values are stored only there. Journals up to release 0.8.0 have
+   * this event alone.
+   *
+   * @param partials the values of a parallel attempt; otherwise empty
+   * @param hops the values of a serial attempt, in order; otherwise empty
+   * @param line the audit log line of the release, without line feed; empty in version 1
    * @param statement the {@link io.countersign.protocol.offline.LineStatement} of the coordinator
    *     that logged the line; empty in versions 1 and 2, when a ring had only one coordinator
    */
@@ -127,9 +156,18 @@ public sealed interface RequestEvent {
       hops = List.copyOf(hops);
     }
 
-    /** Returns a copy with the audit log line and the statement about it. */
-    public Signed logged(String written, String said) {
-      return new Signed(attempt, header, signature, votes, partials, hops, written, said, at);
+    /** Returns a copy with the devices' votes and values. */
+    Signed with(Combined made) {
+      return new Signed(
+          attempt,
+          header,
+          signature,
+          made.votes(),
+          made.partials(),
+          made.hops(),
+          line,
+          statement,
+          at);
     }
   }
 

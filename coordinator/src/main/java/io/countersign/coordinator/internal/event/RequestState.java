@@ -33,6 +33,7 @@ import java.util.TreeMap;
  * @param last the last attempt planned
  * @param running whether the last attempt is still running
  * @param excluded reason by device index, for devices that this request never uses again
+ * @param combined the committed signature, while its release is unfinished
  * @param ending the event that ended it
  */
 public record RequestState(
@@ -45,6 +46,7 @@ public record RequestState(
     Optional<RequestEvent.AttemptPlanned> last,
     boolean running,
     Map<Integer, RequestEvent.Exclusion> excluded,
+    Optional<RequestEvent.Combined> combined,
     Optional<RequestEvent> ending,
     DecisionHistory history,
     MandateState mandate) {
@@ -60,6 +62,7 @@ public record RequestState(
           Optional.empty(),
           false,
           Map.of(),
+          Optional.empty(),
           Optional.empty(),
           DecisionHistory.NONE,
           MandateState.NONE);
@@ -83,18 +86,23 @@ public record RequestState(
     return request.isPresent() && ending.isEmpty();
   }
 
+  /** Returns true for an open request that has no signature yet, and so may still fail. */
+  public boolean isUndecided() {
+    return isOpen() && combined.isEmpty();
+  }
+
   /** Returns the request, which must have been accepted. */
   public ResolvedRequest resolved() {
     return request.orElseThrow();
   }
 
   /**
-   * Returns the state under the latest revision of its key, or this object if the request has ended
-   * or the key is unchanged.
+   * Returns the state under the latest revision of its key, or this object if the request is
+   * decided or the key is unchanged.
    */
   public RequestState revised(Ring ring) {
     Optional<ResolvedRequest> latest =
-        isOpen() ? request.map(resolved -> resolved.revised(ring)) : request;
+        isUndecided() ? request.map(resolved -> resolved.revised(ring)) : request;
     return latest.equals(request)
         ? this
         : new RequestState(
@@ -107,6 +115,7 @@ public record RequestState(
             last,
             running,
             excludedUnder(latest.orElseThrow()),
+            combined,
             ending,
             history,
             mandate);
@@ -154,6 +163,7 @@ public record RequestState(
           last,
           running,
           excluded,
+          combined,
           ending,
           history,
           mandate);
@@ -206,6 +216,7 @@ public record RequestState(
           Optional.of(e),
           true,
           excludedUnder(planned),
+          combined,
           ending,
           history,
           mandate);
@@ -216,8 +227,24 @@ public record RequestState(
         all = With.entry(all, exclusion.device(), exclusion);
       }
       return new RequestState(
-          request, accepted, approvals, declined, withdrawn, attempts, last, false, all, ending,
-          history, mandate);
+          request, accepted, approvals, declined, withdrawn, attempts, last, false, all, combined,
+          ending, history, mandate);
+    }
+    if (event instanceof RequestEvent.Combined e) {
+      return new RequestState(
+          request,
+          accepted,
+          approvals,
+          declined,
+          withdrawn,
+          attempts,
+          last,
+          running,
+          excluded,
+          Optional.of(e),
+          ending,
+          history,
+          mandate);
     }
     if (!(event instanceof RequestEvent.Signed
         || event instanceof RequestEvent.Failed
@@ -236,7 +263,9 @@ public record RequestState(
         last,
         false,
         excluded,
-        Optional.of(event),
+        Optional.empty(),
+        Optional.of(
+            event instanceof RequestEvent.Signed e ? combined.map(e::with).orElse(e) : event),
         history,
         mandate);
   }
@@ -298,7 +327,7 @@ public record RequestState(
     return veto().map(RequestEvent.Dissented::evidence).or(mandate::end);
   }
 
-  /** Returns the signature, if the request is signed. */
+  /** Returns the signature, once it is released. */
   public Optional<Octets> signature() {
     return ending
         .filter(RequestEvent.Signed.class::isInstance)
@@ -354,7 +383,7 @@ public record RequestState(
   private RequestState with(MandateState other) {
     return new RequestState(
         request, accepted, approvals, declined, withdrawn, attempts, last, running, excluded,
-        ending, history, other);
+        combined, ending, history, other);
   }
 
   private RequestState with(
@@ -372,6 +401,7 @@ public record RequestState(
         last,
         running,
         excluded,
+        combined,
         ending,
         newHistory,
         mandate);

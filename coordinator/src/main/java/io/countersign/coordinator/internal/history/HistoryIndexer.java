@@ -147,7 +147,7 @@ final class HistoryIndexer {
   }
 
   private EventSource.Part read(EventSource source, String from) throws IOException {
-    EventSource.Part part = source.after(from, EventSerializer::isEnding);
+    EventSource.Part part = source.after(from, EventSerializer::isLast);
     for (EventSource.Event ending : part.events()) {
       String id = ending.persistenceId().substring(RequestDirectory.PREFIX.length());
       long ended = Entries.endOf(decoded(ending));

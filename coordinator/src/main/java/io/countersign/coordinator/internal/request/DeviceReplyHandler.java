@@ -2,12 +2,14 @@ package io.countersign.coordinator.internal.request;
 
 import io.countersign.coordinator.internal.combine.CombineOutcome;
 import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.coordinator.internal.support.With;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.evidence.internal.key.Contributions;
+import io.countersign.protocol.evidence.internal.request.Refusals;
 import io.countersign.protocol.internal.policy.RevocationRule;
 import io.countersign.protocol.thresholdrsa.Culprit;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
@@ -220,7 +222,7 @@ final class DeviceReplyHandler {
   }
 
   /**
-   * Ends the request, unless it lost its grounds during the attempt.
+   * Commits the result, unless the request lost its grounds during the attempt.
    *
    * @param result a verified signature, or the sealed values of an unwrap request
    */
@@ -241,20 +243,18 @@ final class DeviceReplyHandler {
           step, "approvals stopped counting while the devices signed", List.of(), List.of());
       return;
     }
-    step.stored()
-        .ringRecord(result)
-        .ifPresent(record -> step.effect(new RequestEffect.ApplyRecord(record)));
+    RequestState decided = step.progress().mandate().orElse(step.stored());
     RequestEvent.AttemptPlanned plan = Attempts.plan(step.stored());
     step.emit(
-        new RequestEvent.Signed(
+        new RequestEvent.Combined(
             plan.attempt(),
             plan.header(),
             result,
             values.votes(),
             values.partials(),
             values.hops(),
-            "",
-            "",
+            step.ring().sequence(),
+            Refusals.lines(decided.declined()),
             step.seconds()));
     step.phase(new Phase.Idle());
   }

@@ -56,7 +56,7 @@ import java.util.Optional;
  *  25    chaining    wrong length, wrong signature      voting/wait   AttemptFailed (excluded), next plan
  *  26    chaining    refused: bad contribution          blaming       verify all proofs
  *                    the same by the last device        proving       ProveHop to the one before
- *  27    combining   signature                          signed        Signed
+ *  27    combining   signature                          committed     Combined
  *  28    combining   culprits known at once             voting/wait   AttemptFailed (excluded), next plan
  *  29    combining   some value is wrong                proving       Prove to t
  *  30    proving     last proof, refusal or deadline    blaming       blame
@@ -105,11 +105,14 @@ import java.util.Optional;
  *                    survives it
  *  64    any idle    a pause stops it                   waiting       nothing; Failed if those who resume do not keep it
  *  65    any idle    a record lacks a key's consent     waiting       Consented once it is signed, Failed if it is refused
+ *  66    committed   logged, and in the CA database     signed        Signed; a record is applied
+ *  67    committed   anything else                      same          nothing
  * </pre>
  *
- * <p>"Asking" is voting, releasing, chaining or proving; in proving, lines 15, 17 and 18 are line
- * 30, and lines 47 and 48 do not apply. Exclusion is permanent. After any other failure a device is
- * avoided until it answers a probe and its backoff is over.
+ * <p>"Any open" does not include committed. "Asking" is voting, releasing, chaining or proving; in
+ * proving, lines 15, 17 and 18 are line 30, and lines 47 and 48 do not apply. Exclusion is
+ * permanent. After any other failure a device is avoided until it answers a probe and its backoff
+ * is over.
  */
 public final class RequestCore {
   static final String CANCELLED = "its requester cancelled it";
@@ -134,8 +137,6 @@ public final class RequestCore {
    * @param wantsToAsk true if the request waits for a slot to send its document to agents
    * @param seen latency samples, to be shared with other requests
    * @param wake latest time for the next {@link RequestInput.Tick}, on the monotonic clock
-   * @param ringRecord sequence number of the configuration record that the step saw
-   * @param mandate the batch or grant of a use, also in the step that ends the use
    */
   public record Step(
       RequestState stored,
@@ -146,9 +147,7 @@ public final class RequestCore {
       boolean wantsSlot,
       boolean wantsToAsk,
       List<LatencyEstimator.Sample> seen,
-      Optional<Instant> wake,
-      long ringRecord,
-      Optional<RequestState> mandate) {
+      Optional<Instant> wake) {
     public Step {
       seen = List.copyOf(seen);
       events = List.copyOf(events);
@@ -173,20 +172,24 @@ public final class RequestCore {
     Ring snapshot = ring.snapshot();
     TransitionBuilder step =
         new TransitionBuilder(snapshot, limits, stored.revised(snapshot), progress, context);
-    Attempts.failIfKeyRevised(step);
+    if (step.isOpen()) {
+      Attempts.failIfKeyRevised(step);
+    }
     if (input instanceof RequestInput.Submitted submitted && stored.isEmpty()) {
       step.emit(
           new RequestEvent.Accepted(
               submitted.request().jws().text(), submitted.content().orElse(null), step.seconds()));
       Quorums.enclosed(step, submitted.approvals());
       submitted.under().ifPresent(under -> Uses.onAccepted(step, under));
+    } else if (input instanceof RequestInput.Released released) {
+      stored.combined().ifPresent(_ -> onReleased(step, released));
     } else if (step.isOpen()) {
       take(step, input);
     }
     if (step.isOpen()) {
       settle(step, input);
     }
-    if (stored.isOpen() && !step.isOpen()) {
+    if (stored.isOpen() && step.stored().isEnded()) {
       Answers.relock(step);
     }
     TransientState left = step.isOpen() ? step.progress() : TransientState.NONE;
@@ -199,9 +202,25 @@ public final class RequestCore {
         step.wantsSlot(),
         step.isOpen() && step.wantsToAsk(),
         step.seen(),
-        step.isOpen() ? Optional.of(wake(step)) : Optional.empty(),
-        snapshot.sequence(),
-        step.progress().mandate());
+        step.isOpen() ? Optional.of(wake(step)) : Optional.empty());
+  }
+
+  private static void onReleased(TransitionBuilder step, RequestInput.Released logged) {
+    RequestEvent.Combined made = step.stored().combined().orElseThrow();
+    step.stored()
+        .ringRecord(made.signature())
+        .ifPresent(record -> step.effect(new RequestEffect.ApplyRecord(record)));
+    step.emit(
+        new RequestEvent.Signed(
+            made.attempt(),
+            made.header(),
+            made.signature(),
+            List.of(),
+            List.of(),
+            List.of(),
+            logged.line(),
+            logged.statement(),
+            step.seconds()));
   }
 
   private static void take(TransitionBuilder step, RequestInput input) {

@@ -77,6 +77,14 @@ public sealed interface RequestInput {
   /** A combining job finished. */
   record Computed(int attempt, CombineOutcome outcome) implements RequestInput {}
 
+  /**
+   * The committed signature is logged, and a certificate or CRL is stored.
+   *
+   * @param line of the audit log
+   * @param statement the coordinator's, that it logged this line
+   */
+  record Released(String line, String statement) implements RequestInput {}
+
   /** Time passed, or the ring's health changed. */
   record Tick() implements RequestInput {}
 }

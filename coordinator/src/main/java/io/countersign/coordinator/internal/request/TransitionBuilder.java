@@ -96,8 +96,9 @@ final class TransitionBuilder {
     return stored.resolved();
   }
 
+  /** Returns false also once the signature is committed, because no input may change that. */
   boolean isOpen() {
-    return stored.isOpen();
+    return stored.isUndecided();
   }
 
   List<RequestEvent> events() {

@@ -54,7 +54,7 @@ public final class EmbeddedArchiver implements Archiver {
       return true;
     }
     ArchiveBatch.Builder batch = new ArchiveBatch.Builder();
-    for (String id : journal.persistenceIds(RequestDirectory.PREFIX, EventSerializer::isEnding)) {
+    for (String id : journal.persistenceIds(RequestDirectory.PREFIX, EventSerializer::isLast)) {
       if (batch.size() == BATCH || !retention.offer(events.events(id), batch)) {
         break;
       }

@@ -60,10 +60,11 @@ public final class Counters {
         failed.excluded().stream()
             .filter(RequestEvent.Exclusion::culprit)
             .forEach(e -> add(culprits, after.resolved().nameOf(e.device()) + ' ' + e.check()));
+      } else if (event instanceof RequestEvent.Combined made) {
+        partials += after.resolved().isUnwrap() ? 0 : made.partials().size() + made.hops().size();
       } else if (event instanceof RequestEvent.Signed && after.resolved().isUnwrap()) {
         unsigned(RequestView.COMPLETED);
-      } else if (event instanceof RequestEvent.Signed signed) {
-        partials += signed.partials().size() + signed.hops().size();
+      } else if (event instanceof RequestEvent.Signed) {
         signed(took);
         add(ended, RequestView.SIGNED);
       } else if (event instanceof RequestEvent.Failed) {

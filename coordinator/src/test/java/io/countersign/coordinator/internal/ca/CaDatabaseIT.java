@@ -182,16 +182,25 @@ class CaDatabaseIT {
         .hasSize(2);
   }
 
-  /** Each attempt of an Ed25519 key gives another signature, and the requester gets the last. */
   @Test
-  void aLaterAttemptOfARequestReplacesItsSignatureButAnotherRequestDoesNot() throws IOException {
+  void aCommittedInputIsHeldWithoutACheck() throws IOException {
+    signRoot();
+    database.hold("certificate", input(leaf(10, VALID)));
+    database.hold("crl", input(crl(1, 10)));
+
+    assertRefused(leaf(10, "2041-01-01T00:00:00Z"), "ca:serial", "is signing another");
+    assertRefused(crl(1, 11), "ca:crl-order", "is signing another CRL");
+  }
+
+  @Test
+  void aStoredSignatureIsNeverReplaced() throws IOException {
     Octets later = Octets.of(new byte[128]);
     for (byte[] content : List.of(leaf(10, VALID), crl(1))) {
       SigningInput first = input(content);
       Octets otherId = first.id().sha256();
       database.record(first, SIGNATURE);
       database.record(first, later);
-      database.record(new SigningInput(KEY, otherId, first.request(), first.content()), SIGNATURE);
+      database.record(new SigningInput(KEY, otherId, first.request(), first.content()), later);
     }
 
     assertThat(
@@ -199,7 +208,7 @@ class CaDatabaseIT {
                 database.certificate(KEY, BigInteger.TEN).orElseThrow().entry(),
                 database.crl(KEY).orElseThrow().entry()))
         .extracting(entry -> SignedDer.of(entry.der()).signature())
-        .containsExactly(later, later);
+        .containsExactly(SIGNATURE, SIGNATURE);
     assertThat(
             database
                 .inventory()

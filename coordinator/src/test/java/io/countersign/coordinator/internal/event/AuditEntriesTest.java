@@ -12,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests which request events produce audit entries, and their contents (I7). */
@@ -90,29 +89,35 @@ class AuditEntriesTest {
   }
 
   @Test
-  void aReleaseListsTheRefusalsOfTheRequestOrOfItsBatch() {
-    var signed =
-        List.<RequestEvent>of(
-            new RequestEvent.Signed(
-                1, Octets.EMPTY, Octets.EMPTY, List.of(), List.of(), List.of(), "", "", 1));
-    RequestState refused =
-        accepted.apply(
-            new RequestEvent.AgentDeclined("agent-1-1", "device-1", "says no", 1), RING.ring());
-    RequestState entry =
-        accepted.apply(
-            new RequestEvent.Covered(request.jws().text(), Octets.EMPTY, 0, 1), RING.ring());
+  void aReleaseFollowsFromTheJournalAlone() {
+    Octets hash = Octets.of(new byte[32]);
+    var plan =
+        new RequestEvent.AttemptPlanned(
+            2, "serial", hash, 0, 1, List.of(1, 3), List.of(3, 1), hash, 1);
+    var made =
+        new RequestEvent.Combined(
+            2, hash, Octets.EMPTY, List.of(), List.of(), List.of(), 4, List.of("ada: no"), 9);
 
-    assertThat(AuditEntries.of(signed, accepted, Optional.empty(), 0).get(0).body())
-        .containsEntry("refused", List.of());
-    assertThat(AuditEntries.of(signed, refused, Optional.empty(), 0).get(0).body())
-        .containsEntry("refused", List.of("agent-1-1: says no"));
-    assertThat(AuditEntries.of(signed, entry, Optional.of(refused), 0).get(0).body())
-        .containsEntry("refused", List.of("agent-1-1: says no"));
-    assertThat(AuditEntries.of(signed, entry, Optional.empty(), 0).get(0).body())
-        .doesNotContainKey("refused");
+    assertThat(records(made)).isEmpty();
+    assertThat(
+            AuditEntries.release(accepted.apply(plan, RING.ring()).apply(made, RING.ring())).body())
+        .isEqualTo(
+            Map.of(
+                "attempt",
+                2L,
+                "devices",
+                List.of("device-3", "device-1"),
+                "signature",
+                Octets.EMPTY.sha256().hex(),
+                "record",
+                4L,
+                "combined",
+                9L,
+                "refused",
+                List.of("ada: no")));
   }
 
   private List<LogEntry> records(RequestEvent... events) {
-    return AuditEntries.of(List.of(events), accepted, Optional.empty(), 0);
+    return AuditEntries.of(List.of(events), accepted);
   }
 }

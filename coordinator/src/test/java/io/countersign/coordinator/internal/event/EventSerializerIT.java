@@ -51,6 +51,18 @@ class EventSerializerIT {
         "attempt-failed/1",
         new RequestEvent.AttemptFailed(
             7, "basalt", List.of(new RequestEvent.Exclusion(2, "proof:c", true)), 1795254004));
+    SAMPLES.put(
+        "combined/1",
+        new RequestEvent.Combined(
+            8,
+            A,
+            B,
+            List.of(new DeviceProtocol.Vote(1, B)),
+            List.of(new RequestEvent.Partial(1, A, B)),
+            List.of(new DeviceProtocol.Hop(1, A, B, B)),
+            3,
+            List.of("ada: no"),
+            1795254005));
     SAMPLES.put("signed/1", signed("", ""));
     SAMPLES.put("signed/2", signed("{\"n\":7}", ""));
     SAMPLES.put("signed/3", signed("{\"n\":7}", "m.n.o"));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class CoreHandlersIT {
   @Test
   void everyInputIsHandled() {
-    Handlers.in(RequestCore.class, "take").assertCover(RequestInput.class);
+    Handlers.in(RequestCore.class, "step", "take").assertCover(RequestInput.class);
     Handlers.in(DeviceReplyHandler.class, "onComputed").assertCover(CombineOutcome.class);
   }
 

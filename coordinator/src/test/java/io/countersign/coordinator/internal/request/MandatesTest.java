@@ -122,6 +122,25 @@ class MandatesTest {
   }
 
   @Test
+  void aUseCommitsTheRefusalsOfItsMandateForTheLog() {
+    submit(grant);
+    parent.decline("agent-3-1", true);
+    parent.agree(1);
+    parent.agree(2);
+    submitUse(grant);
+    use.answerAll();
+    use.answerAll();
+    use.compute();
+
+    assertThat(use.journal)
+        .filteredOn(RequestEvent.Combined.class::isInstance)
+        .flatMap(event -> ((RequestEvent.Combined) event).refused())
+        .singleElement()
+        .asString()
+        .startsWith("agent-3-1: ");
+  }
+
+  @Test
   void aUseIsBlockedFromItsFirstWaitUntilItCanSign() {
     BlockedRequests blocked = new BlockedRequests();
     approve(grant);

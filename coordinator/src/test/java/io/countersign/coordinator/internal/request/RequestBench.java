@@ -121,7 +121,13 @@ public final class RequestBench {
     nodeHealth.put(node, new Health.Node(true, now, now, agents.get(node).state(2)));
   }
 
+  /** Takes a step, and releases a signature that it commits, as the request's actor does. */
   RequestCore.Step feed(RequestInput input) {
+    step(input);
+    return stored.combined().isPresent() ? step(new RequestInput.Released("", "")) : last;
+  }
+
+  RequestCore.Step step(RequestInput input) {
     last =
         core.step(
             stored,

@@ -923,7 +923,7 @@ class RequestCoreTest {
       bench.answerAll();
       bench.compute();
 
-      assertThat(bench.lastEvent(RequestEvent.Signed.class).hops()).hasSize(2);
+      assertThat(((RequestEvent.Signed) bench.stored.ending().orElseThrow()).hops()).hasSize(2);
       assertVerifies(bench);
     }
 
@@ -984,6 +984,33 @@ class RequestCoreTest {
       assertThat(bench.last.wake()).isEmpty();
       assertThat(bench.view().state()).isEqualTo("signed");
       assertVerifies(bench);
+    }
+
+    @Test
+    void lines66And67ReleaseACommittedSignatureWhateverHappensMeanwhile() {
+      RequestBench bench = RequestBench.releasing();
+      bench.answerAll();
+      var job = (RequestEffect.Compute) bench.last.effects().getFirst();
+      bench.step(
+          new RequestInput.Computed(
+              1, io.countersign.coordinator.internal.combine.CombineRunner.run(job.job())));
+      var made = bench.lastEvent(RequestEvent.Combined.class);
+      assertThat(bench.stored.signature()).isEmpty();
+      assertThat(bench.view().over()).isFalse();
+
+      bench.now = bench.now.plus(Duration.ofDays(400));
+      for (RequestInput input :
+          List.of(
+              new RequestInput.Resumed(), new RequestInput.Tick(), new RequestInput.Cancelled())) {
+        assertThat(bench.step(input).events()).isEmpty();
+        assertThat(bench.last.effects()).isEmpty();
+      }
+      bench.step(new RequestInput.Released("line", "statement"));
+
+      assertThat((RequestEvent.Signed) bench.stored.ending().orElseThrow())
+          .returns(made.signature(), RequestEvent.Signed::signature)
+          .returns(made.partials(), RequestEvent.Signed::partials)
+          .returns("line", RequestEvent.Signed::line);
     }
 
     @Test

@@ -34,12 +34,12 @@ class RingSnapshotTest {
         bench.feed(new RequestInput.Submitted(request, content, revokingWhenRead()));
 
     assertThat(ring.ring().revokes(TestRing.REQUESTER)).isTrue();
-    assertThat(first.ringRecord()).isZero();
+    assertThat(first.quorumView().ring().sequence()).isZero();
     assertThat(first.events()).singleElement().isInstanceOf(RequestEvent.Accepted.class);
 
     RequestCore.Step second = bench.tick(Duration.ofMillis(1));
 
-    assertThat(second.ringRecord()).isEqualTo(1);
+    assertThat(second.quorumView().ring().sequence()).isEqualTo(1);
     assertThat(bench.lastEvent(RequestEvent.Failed.class).reason()).contains("is revoked");
   }
 

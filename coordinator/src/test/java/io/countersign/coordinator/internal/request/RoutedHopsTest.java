@@ -57,7 +57,9 @@ class RoutedHopsTest {
     assertThat(bench.questions().names()).isEmpty();
     reportSecond(hop);
     bench.compute();
-    assertThat(bench.lastEvent(RequestEvent.Signed.class).hops()).hasSize(2).startsWith(hop);
+    assertThat(((RequestEvent.Signed) bench.stored.ending().orElseThrow()).hops())
+        .hasSize(2)
+        .startsWith(hop);
   }
 
   @Test

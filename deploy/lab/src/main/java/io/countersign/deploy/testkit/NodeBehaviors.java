@@ -30,6 +30,7 @@ import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.wire.Outbox;
 import io.countersign.protocol.wire.SealedEnvelope;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -45,13 +46,16 @@ final class NodeBehaviors {
   private final FixtureRing known;
   private final Path logs;
 
-  /** Creates an empty log for each node. */
+  /** Creates an empty log for each node that has none. */
   NodeBehaviors(ActorSystem<?> system, RingKeys keys, Path logs) throws IOException {
     this.journal = SyncedJournal.get(system);
     this.keys = keys;
     this.known = keys.fixture();
     this.logs = logs;
     for (String name : keys.nodes()) {
+      if (Files.exists(logs.resolve(name))) {
+        continue;
+      }
       if (isDevice(name)) {
         DeviceLog.create(logs.resolve(name), name, known.identity(name), clock);
       } else {

@@ -58,7 +58,7 @@ final class Requester {
             "document",
             keys.type().defaultAlgorithm(),
             new ByteArrayInputStream(document.toByteArray()));
-    SignedRequest request = request(item, mode);
+    SignedRequest request = request(keys, item, mode, nonces.incrementAndGet());
     String id = request.id().hex();
     files.asked(id, document, mode, item.algorithm().label());
     Reply reply =
@@ -72,7 +72,7 @@ final class Requester {
     return id;
   }
 
-  private SignedRequest request(ToBeSigned item, String mode) {
+  static SignedRequest request(RingKeys keys, ToBeSigned item, String mode, long nonce) {
     Instant now = Instant.now();
     var request =
         new SigningRequest(
@@ -88,7 +88,7 @@ final class Requester {
             RingKeys.REQUESTER,
             now.getEpochSecond(),
             now.plus(Duration.ofDays(1)).getEpochSecond(),
-            "%032x".formatted(nonces.incrementAndGet()));
+            "%032x".formatted(nonce));
     IdentitySigner signer = keys.fixture().identity(RingKeys.REQUESTER);
     return SignedRequest.sign(request, signer.publicKey().serial(), signer::sign);
   }

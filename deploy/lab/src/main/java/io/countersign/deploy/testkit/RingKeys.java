@@ -16,6 +16,7 @@ import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.PublicRecordEntry;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
@@ -64,6 +65,7 @@ final class RingKeys {
   private final Map<String, KeyPair> cards = new HashMap<>();
   private final Map<String, LocalFrostKey> frost = new HashMap<>();
   private final KeyType type;
+  private final String purposes;
   private final FixtureRing fixture;
 
   static RingKeys of(int threshold, int devices, KeyType type) {
@@ -74,10 +76,14 @@ final class RingKeys {
     }
     return MADE.computeIfAbsent(
         List.of(threshold, devices, type),
-        all -> new RingKeys(new Threshold(threshold, devices), type));
+        all -> new RingKeys(new Threshold(threshold, devices), type, Purposes.DOCUMENT));
   }
 
-  private RingKeys(Threshold threshold, KeyType type) {
+  /**
+   * @param purposes those of the key {@value #KEY}, as its record has them
+   */
+  RingKeys(Threshold threshold, KeyType type, String purposes) {
+    this.purposes = purposes;
     this.type = type;
     List<String> keyNames = List.of(RingRecord.SWA, KEY);
     PairedPrimes primes = new PairedPrimes(FixtureRing.get());
@@ -157,12 +163,13 @@ final class RingKeys {
   private RingRecord.KeyEntry entry(
       String name, List<PublicRecord> sharings, List<KeyRecord.Device> holders) {
     KeyRecord model = FixtureRing.get().ring().key(name).orElseThrow().record();
+    String purpose = name.equals(KEY) ? purposes : model.purpose();
     var record =
         new KeyRecord(
-            type.recordVersion(model.purposes()),
+            type.recordVersion(Purposes.ofField(purpose)),
             name,
             1,
-            model.purpose(),
+            purpose,
             sharings.get(0).threshold().t(),
             sharings.stream()
                 .collect(
