@@ -156,11 +156,8 @@ public final class Judge {
 
   private void checkReleases(RequestHistory asked) {
     Set<String> released = new HashSet<>();
-    List<LogLine> releases = logs.about(asked.id, "signature-released");
-    for (LogLine release : releases) {
-      if (!isSuperseded(asked, release, releases)) {
-        released.add(release.body().text("signature"));
-      }
+    for (LogLine release : logs.about(asked.id, "signature-released")) {
+      released.add(release.body().text("signature"));
       quorums.check(asked, release, findings);
     }
     if (released.size() > 1) {
@@ -171,20 +168,6 @@ public final class Judge {
         add(Kind.UNRECORDED, asked, "signature " + answer + " was returned, but no log records it");
       }
     }
-  }
-
-  /**
-   * Returns true for an Ed25519 signature that no client received, if a later attempt was released
-   * and a coordinator's fault or exit may have interrupted the request. A coordinator logs a
-   * release before it journals it. If it stops in between, the request is signed again, and each
-   * Ed25519 attempt gives another signature.
-   */
-  private boolean isSuperseded(RequestHistory asked, LogLine release, List<LogLine> releases) {
-    long attempt = release.body().number("attempt");
-    return asked.algorithm.equals("Ed25519")
-        && !asked.answers.contains(release.body().text("signature"))
-        && releases.stream().anyMatch(other -> other.body().number("attempt") > attempt)
-        && Recoveries.mayHaveInterrupted(history, asked);
   }
 
   /** Checks that each device voted for only one header in each attempt, despite any faults. */

@@ -10,8 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * Checks in the history of a chaos drill that the ring recovered after its faults, and that an
- * injected fault explains each exit of a node's process. It also tells which requests a
- * coordinator's fault or exit may have interrupted.
+ * injected fault explains each exit of a node's process.
  */
 final class Recoveries {
   private static final Pattern EXIT = Pattern.compile("(\\S+): ended with exit code (\\d+)");
@@ -63,29 +62,6 @@ final class Recoveries {
       }
     }
     return findings;
-  }
-
-  /**
-   * Returns true if a coordinator had a fault or exited at about the time when a request was open.
-   * It uses the drill's clock, because a fault may shift a node's.
-   */
-  static boolean mayHaveInterrupted(History history, RequestHistory asked) {
-    if (history.coordinators.isEmpty()) {
-      return true; // Such a history, like the test kit's, cannot show a coordinator's fault.
-    }
-    long end = asked.answered == 0 ? history.healed : asked.answered;
-    boolean hadFault =
-        history.faults().stream()
-            .filter(fault -> fault.begin() <= end && asked.at <= fault.end() + AFTERMATH_MILLIS)
-            .flatMap(fault -> fault.victims().stream())
-            .anyMatch(history.coordinators::contains);
-    // A coordinator that has lost its lease may exit only after its successor has answered.
-    boolean exited =
-        history.supervised.stream()
-            .filter(event -> asked.at <= event.at() && event.at() <= end + AFTERMATH_MILLIS)
-            .map(event -> EXIT.matcher(event.what()))
-            .anyMatch(exit -> exit.lookingAt() && history.coordinators.contains(exit.group(1)));
-    return hadFault || exited;
   }
 
   private static boolean isExplained(History history, String node, int code, long at) {

@@ -238,58 +238,20 @@ class JudgeIT {
 
   /** The coordinator logged the first signature, and stopped before it had journalled it. */
   @ParameterizedTest
-  @CsvSource({
-    "coordinator, 104, true",
-    "coordinator, 50, true",
-    "coordinator, 10, false",
-    "coordinator, 120, false",
-    "amber, 104, false"
-  })
-  void excusesAReplacedEd25519ReleaseOnlyIfACoordinatorHadAFaultAtThatTime(
-      String victim, int at, boolean isExcused) throws Exception {
+  @ValueSource(ints = {0, 1, 2})
+  void findsAnotherEd25519ReleaseAlthoughTheCoordinatorWasKilled(int attempt) throws Exception {
     useEd25519();
-    alsoReleased(0);
-    openFrom100To110();
-    fault(victim, at);
+    alsoReleased(attempt);
+    fault("coordinator", 0);
 
-    assertThat(found()).isEqualTo(isExcused ? List.of() : List.of(Kind.DUPLICATE));
+    assertThat(found()).containsExactly(Kind.DUPLICATE);
   }
 
   /** The test kit's history names neither coordinators nor faults. */
   @Test
-  void excusesAReplacedEd25519ReleaseIfTheHistoryNamesNoCoordinator() throws Exception {
+  void findsAnotherEd25519ReleaseIfTheHistoryNamesNoCoordinator() throws Exception {
     useEd25519();
     alsoReleased(0);
-
-    assertThat(found()).isEmpty();
-  }
-
-  /** A coordinator may lose its lease without a fault, and exit after its successor answered. */
-  @ParameterizedTest
-  @CsvSource({
-    "coordinator, 104, true",
-    "coordinator, 120, true",
-    "coordinator, 90, false",
-    "coordinator, 200, false",
-    "amber, 104, false"
-  })
-  void excusesAReplacedEd25519ReleaseOnlyIfACoordinatorExitedAtThatTime(
-      String node, int at, boolean isExcused) throws Exception {
-    useEd25519();
-    alsoReleased(0);
-    openFrom100To110();
-    drill.event(at, "supervised", Map.of("what", node + ": ended with exit code 76"));
-
-    assertThat(found().contains(Kind.DUPLICATE)).isEqualTo(!isExcused);
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {1, 2})
-  void findsAnotherEd25519ReleaseOfTheAttemptThatAClientReceivedOrOfALaterOne(int attempt)
-      throws Exception {
-    useEd25519();
-    alsoReleased(attempt);
-    fault("coordinator", 4);
 
     assertThat(found()).containsExactly(Kind.DUPLICATE);
   }
@@ -308,18 +270,6 @@ class JudgeIT {
     drill.event(
         at, "fault", Map.of("number", 1, "kind", "kill", "victims", List.of(victim), "detail", ""));
     drill.event(at + 2, "over", Map.of("number", 1));
-  }
-
-  /** Moves the request to second 100, and its answer to second 110. */
-  private void openFrom100To110() {
-    drill.history.get(0).put("coordinators", List.of("coordinator"));
-    for (Map<String, Object> line : drill.history) {
-      if ("asked".equals(line.get("event"))) {
-        line.put("t", 100_000);
-      } else if ("answered".equals(line.get("event"))) {
-        line.put("t", 110_000);
-      }
-    }
   }
 
   private void useEd25519() throws Exception {

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *       and a serial hop needs genuine earlier hops (I2).
  *   <li>No action precedes its durable log entry (I7).
  *   <li>No node gives two different answers to the same question (I6).
+ *   <li>Coordinators never release two different signatures for one request (I6).
  * </ul>
  */
 public final class ActionChecker {
@@ -38,7 +39,8 @@ public final class ActionChecker {
           "proof",
           "approval",
           "request-accepted",
-          "attempt-planned");
+          "attempt-planned",
+          "signature-released");
 
   private final Trace trace;
   private final List<Ring> rings = new ArrayList<>();
@@ -49,6 +51,9 @@ public final class ActionChecker {
   private final Set<String> recorded = new HashSet<>();
 
   private final Map<String, String> said = new HashMap<>();
+
+  /** The hash of the signature that was logged as released, by request id. */
+  private final Map<String, String> released = new HashMap<>();
 
   /** Maps each approval issued by a card to {@code request device agent}. */
   private final Map<String, String> approvals = new HashMap<>();
@@ -114,6 +119,14 @@ public final class ActionChecker {
       return;
     }
     LogRecord record = LogRecord.ofLine(line);
+    if (record.kind().equals("signature-released")) {
+      String signature = record.text("signature");
+      if (!released
+          .computeIfAbsent(record.request().orElseThrow(), _ -> signature)
+          .equals(signature)) {
+        trace.broken("I6", node, "releases two different signatures");
+      }
+    }
     String which =
         record.has("attempt")
             ? String.valueOf(record.number("attempt"))
