@@ -95,13 +95,10 @@ nav:
       - operate/protections.md
       - operate/monitoring.md
       - operate/notifications.md
-      - operate/performance.md
-      - guides/back-up-and-restore.md
       - operate/backups.md
-      - operate/pausing.md
       - operate/recovery.md
-      - guides/after-a-theft.md
-      - guides/a-stolen-coordinator.md
+      - operate/theft.md
+      - operate/performance.md
   - Upgrade:
       - operate/upgrading.md
       - operate/older-rings.md

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Follows a-stolen-coordinator.md on the combined ring, under the package's units. The thief at par takes over with their standby, forges
+# Follows theft.md on the combined ring, under the package's units. The thief at par takes over with their standby, forges
 # an access token, and writes an event that cannot be read. The cure empties the journals, so the check also looks for what must come back.
 # Needs root, and `mvn -Pdist -DskipTests package`.
 # shellcheck disable=SC2154 # The libraries set the variables.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Follows after-a-theft.md on the combined ring, and counts its commands and rounds of approvals.
+# Follows "CI is stolen" of theft.md on the combined ring, and counts its commands and rounds of approvals.
 # A stolen requester signs under its grant. After the pause every site reboots, and the coordinator loses one of the thief's signatures.
 # Needs root, and `mvn -Pdist -DskipTests package`.
 # shellcheck source=../library/sites.sh
@@ -15,7 +15,7 @@ start_combined_ring
 give_ci_a_grant
 thief_signs
 
-page_read "$guides/after-a-theft.md"
+page_read <(sed -n '/^## CI is stolen/,/^## /p' "$operate/theft.md")
 one_person_stops
 pause_outlasts_reboot
 find_out

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes the ring of library/plain-ring.md, and follows upgrading.md, back-up-and-restore.md and devices.md with the Debian package, each site and
+# Makes the ring of library/plain-ring.md, and follows upgrading.md, backups.md, recovery.md and devices.md with the Debian package, each site and
 # person on a host of their own, and disturbs the ring.
 # It installs the package once and copies that host, keeps its class data across the upgrade, and makes 2048-bit keys.
 # FULL=1 installs on every host, keeps all defaults, puts the sites far apart, cuts one off, and keeps requests open across each change.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Follows back-up-and-restore.md on the combined ring. Two refreshes pass with no backup command. Two sites are then destroyed,
+# Follows backups.md and recovery.md on the combined ring. Two refreshes pass with no backup command. Two sites are then destroyed,
 # and come back from the files that had left their hosts by themselves. The restored ring refreshes again. It counts a year's commands and approvals.
 # Needs root, and `mvn -Pdist -DskipTests package`.
 # shellcheck source=../library/sites.sh
@@ -12,7 +12,7 @@
 # The two sites would take the majority of three coordinators with them.
 coordinators=1
 start_combined_ring
-page_resume "$guides/back-up-and-restore.md" "$backups_are_set_up"
+page_resume <(cat "$operate"/{backups,recovery}.md) "$backups_are_set_up"
 
 host_reboot par
 await_up fra ams par

@@ -44,7 +44,7 @@ snapshot_boot() {
 
 # Prints a hash of all that a set-up uses.
 snapshot_inputs() {
-  { echo "$HOSTS_ROOT" && cat "$root"/deploy/{target/countersign.deb,acceptance/library/*.sh,docs/guides/*.md,docs/setup/tokens.md}; } | sha256sum
+  { echo "$HOSTS_ROOT" && cat "$root"/deploy/{target/countersign.deb,acceptance/library/*.sh,docs/guides/*.md,docs/operate/backups.md,docs/setup/tokens.md}; } | sha256sum
 }
 # A ring that was off for days would rightly report its backups as overdue, so a snapshot serves for twelve hours.
 snapshot_fits() { [ "$(cat "$1/inputs" 2>/dev/null)" = "$(snapshot_inputs)" ] && [ -n "$(find "$1/inputs" -mmin -720)" ]; }

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154 # sites.sh sets the variables.
-# The steps of back-up-and-restore.md. The host vault stores the backups, in one append-only account for each site.
+# The steps of backups.md, and the restore of recovery.md. The host vault stores the backups, in one append-only account for each site.
 
 # The hosts reach no mirror, so they get this machine's OpenSSH, with the libraries that they lack.
 install_ssh() {
@@ -37,7 +37,7 @@ open_vault() {
 admit() {
   install_ssh "$1"
   on "countersign@$1" 'mkdir -m 700 .ssh && ssh-keygen -q -t ed25519 -N "" -f .ssh/id_ed25519 && cat .ssh/id_ed25519.pub' |
-    sed "s/^/$(grep -o -m 1 'restrict,command="[^"]*"' "$guides/back-up-and-restore.md") /" |
+    sed "s/^/$(grep -o -m 1 'restrict,command="[^"]*"' "$operate/backups.md") /" |
     on "$1@vault" 'mkdir -p .ssh && cat >.ssh/authorized_keys'
   echo "vault.example.org $(on vault 'cat /etc/ssh/*key.pub')" | on "countersign@$1" 'cat >.ssh/known_hosts'
 }

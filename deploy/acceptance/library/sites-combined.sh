@@ -4,13 +4,13 @@
 #
 #   packages   OpenPGP of compared files; each request's approvals unlock it
 #   code       the same for CMS, with RSA
-#   main       plain signatures, as in after-a-theft.md; it is unlocked after each start
+#   main       plain signatures, as in theft.md; it is unlocked after each start
 #   ca, unwrap-main   for a certificate authority and a crypto service
 for part in hosts-snapshot sites-typed sites-quick sites-softhsm sites-backups sites-release sites-recommended; do
   # shellcheck source=/dev/null
   . "$(dirname "${BASH_SOURCE[0]}")/$part.sh"
 done
-# The last commands that the set-up makes needless on tokens.md and back-up-and-restore.md.
+# The last commands that the set-up makes needless on tokens.md and backups.md.
 tokens_are_set_up='read -rsp' backups_are_set_up='backup seal'
 
 amend_ring_file() {

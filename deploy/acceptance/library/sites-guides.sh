@@ -69,7 +69,7 @@ upgrade_site() {
 }
 upgrade() {
   local host signing build
-  page_turn "$guides/../operate/upgrading.md"
+  page_turn "$operate/upgrading.md"
   repack
   for host in fra ams par ada ben cy dee; do cp -r "$work/new" "$(host_path "$host" /home/user)"; done
   follow '--show new/'
@@ -94,7 +94,7 @@ upgrade() {
 }
 
 back_up_and_restore() {
-  page_turn "$guides/back-up-and-restore.md"
+  page_turn <(cat "$operate"/{backups,recovery}.md)
   open_vault
   start_renewal
   lose_and_restore fra

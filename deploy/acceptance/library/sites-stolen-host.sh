@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # The variables are those of sites.sh.
-# A thief at one site of the combined ring, and the cure of a-stolen-coordinator.md. Needs sites-{combined,cures,mishaps,troubles}.sh.
+# A thief at one site of the combined ring, and the cure of theft.md. Needs sites-{combined,cures,mishaps,troubles}.sh.
 thief_home=/opt/thief
 forged_token=countersign_$(printf 'x%.0s' {1..43})
 
@@ -130,7 +130,7 @@ resume_and_sign() {
 steal_and_cure() {
   local stolen=$1 honest
   page_close
-  page_read <(sed -E "s/\bpar\b/STOLEN/g; s/\b$stolen\b/par/g; s/STOLEN/$stolen/g" "$guides/a-stolen-coordinator.md")
+  page_read <(sed -n "/^## A site's host is stolen/,/^## /p" "$operate/theft.md" | sed -E "s/\bpar\b/STOLEN/g; s/\b$stolen\b/par/g; s/STOLEN/$stolen/g")
   read -ra honest <<<"$(places_of 'pause --device')"
   work_before_theft
   steal_site

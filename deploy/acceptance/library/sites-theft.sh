@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # The variables are those of sites.sh.
-# Follows after-a-theft.md on the ring of sites-combined.sh. The thief has the host ci.
+# Follows "CI is stolen" of theft.md on the ring of sites-combined.sh. The thief has the host ci.
 journal=/var/lib/countersign/fra-coordinator/journal
 
 give_ci_a_grant() {

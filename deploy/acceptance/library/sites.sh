@@ -9,8 +9,8 @@
 . "$root/deploy/acceptance/library/jit.sh"
 # shellcheck source=plain-ring.sh
 . "$root/deploy/acceptance/library/plain-ring.sh"
-# shellcheck disable=SC2034 # The checks use it.
-guides=$root/deploy/docs/guides
+# shellcheck disable=SC2034 # The checks use them.
+guides=$root/deploy/docs/guides operate=$root/deploy/docs/operate
 page=$root/deploy/acceptance/library/plain-ring.md
 
 stage() { say "-- $1: at $SECONDS s, $(cpu_seconds) s of CPU"; }

@@ -17,7 +17,7 @@ groups:
         annotations:
           summary: '{{ $labels.person }} paused {{ $labels.subject }} at {{ $value | humanizeTimestamp }}: {{ $labels.reason }}'
           description: 'Once the danger is over, a quorum runs "countersign resume".'
-          manual: operate/pausing.md#resume
+          manual: operate/theft.md#pausing
 
       - alert: CountersignNeedsStep
         expr: max by (cluster, cause, subject) (countersign_finding{state="needs-step", cause!="paused"})
@@ -234,7 +234,7 @@ groups:
         annotations:
           summary: 'The CA database cannot be read, so the ends of chains and CRLs are unknown.'
           description: 'Repair its disk or PostgreSQL. The output of the coordinator names the cause.'
-          manual: operate/recovery.md#back-up-the-ca-database
+          manual: operate/backups.md#back-up-the-ca-database
 
   - name: countersign-heartbeats
     rules:
@@ -314,7 +314,7 @@ groups:
         annotations:
           summary: 'Device {{ $labels.device }} gave a wrong value. It is faulty or compromised.'
           description: 'Run "countersign ring rehearse", keep its audit log, and consider replacing it.'
-          manual: operate/recovery.md#a-device-is-lost-or-stolen
+          manual: operate/theft.md#what-was-stolen
 
       - alert: CountersignSenderLockedOut
         expr: max by (cluster, device) (countersign_device_locked_out) > 0

@@ -12,7 +12,7 @@ public final class UnreadableEntry extends IOException {
 
   UnreadableEntry(long index, IOException cause) {
     super(
-        "entry %d of the coordinators' log has %s. If another coordinator runs a later release, upgrade this one. Otherwise treat the one that served as stolen: see docs/guides/a-stolen-coordinator.md"
+        "entry %d of the coordinators' log has %s. If another coordinator runs a later release, upgrade this one. Otherwise treat the one that served as stolen: see docs/operate/theft.md#a-sites-host-is-stolen"
             .formatted(index, Causes.of(cause)));
   }
 }

@@ -113,7 +113,7 @@ public record SiteExclusion(RingHome here, String site) {
     if (nodes.containsAll(stolen.ring().inForce(Role.COORDINATOR))) {
       throw mistake(
           site
-              + " has the only coordinator: replace it as docs/operate/recovery.md#the-only-coordinator-is-stolen says");
+              + " has the only coordinator: replace it as docs/operate/theft.md#the-only-coordinator-is-stolen says");
     }
   }
 

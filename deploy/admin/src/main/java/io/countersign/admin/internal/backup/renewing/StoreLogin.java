@@ -125,7 +125,7 @@ public final class StoreLogin {
   private static AdminException failure(Result result, String job) {
     return new AdminException(
         Reason.LOCAL,
-        "cannot %s (%s): correct that, or set up the login by hand, as in docs/guides/back-up-and-restore.md#prepare-the-store"
+        "cannot %s (%s): correct that, or set up the login by hand, as in docs/operate/backups.md#prepare-the-store"
             .formatted(job, result.errors()));
   }
 

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
     name = "pause",
     description = {
       "Stop a key, a requester or the ring from signing.",
-      "One person who approves for a key can pause it, and one administrator anything. A quorum resumes. Changes to the ring go on. See docs/operate/pausing.md.",
+      "One person who approves for a key can pause it, and one administrator anything. A quorum resumes. Changes to the ring go on. See docs/operate/theft.md#pausing.",
       "Example: countersign pause --key release --reason 'CI was stolen' --card ada.card --connection local.connection",
       "Exit codes: 0 stopped; 1 usage or local error; 2 coordinator unreachable; 3 refused; 4 too few devices have acknowledged."
     },

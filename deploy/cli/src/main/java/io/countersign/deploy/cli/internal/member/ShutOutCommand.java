@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
       "Make this machine's nodes and requesters refuse a stolen site.",
       "Run it at every other site, and on each administrator's machine. It restarts the nodes, and"
           + " needs no coordinator or approval. It lasts until a record replaces the site's nodes."
-          + " See docs/guides/a-stolen-coordinator.md.",
+          + " See docs/operate/theft.md#a-sites-host-is-stolen.",
       "Example: sudo countersign member shut-out par",
       "Exit codes: 0 done; 1 usage or local error."
     },
