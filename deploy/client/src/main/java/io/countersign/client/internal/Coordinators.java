@@ -146,7 +146,9 @@ public final class Coordinators {
         all.get(index).setPassedOver(true);
         current = (index + 1) % count;
         tries.ifPresent(Patience.Tries::failed);
-        answer = e.status() != 0 ? e : answer;
+        // The error of the one that serves says more than that another stands by.
+        boolean saysMore = answer == null || !e.code().equals("standby");
+        answer = e.status() != 0 && saysMore ? e : answer;
         if (tried == count) {
           throw answer != null ? answer : e;
         }

@@ -57,6 +57,19 @@ class PatienceTest implements Ticker {
     assertThatThrownBy(() -> ring.get("/evidence", ZERO)).isSameAs(failure);
   }
 
+  @Test
+  void aStandbyDoesNotHideTheErrorOfTheCoordinatorThatServes() throws Exception {
+    Coordinators.Call<String> failsAtTheFirst =
+        connection -> {
+          throw connection.coordinator().equals("hub-0")
+              ? new ClientException("journal-unwritable", 503, "the CRL cannot be read")
+              : new ClientException("standby", 503, "hub-0 serves");
+        };
+
+    assertThatThrownBy(() -> ring(3, 5).call(failsAtTheFirst))
+        .hasMessageContaining("the CRL cannot be read");
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void aLongWaitOutlastsALongOutage(int count) throws Exception {
