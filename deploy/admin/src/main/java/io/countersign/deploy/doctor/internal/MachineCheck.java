@@ -53,13 +53,16 @@ final class MachineCheck {
             + "): a device starts only if its node.conf names another engine, whose timing can leak the shares");
   }
 
-  private static Diagnosis disk(Path folder) {
+  /** Checks the free space of the disk that has a directory. */
+  static Diagnosis disk(Path folder) {
     try {
       long free = FreeSpace.of(folder);
       String text = free / MEBI + " MiB are free for " + folder;
       if (free < LEAST_FREE) {
         return Diagnoses.wrong(
-            "disk", text + ": a node that cannot write its audit log halts; free some space");
+            "disk",
+            text
+                + ": a node that cannot write its audit log or its journal stops; free some space");
       }
       return Diagnoses.of("disk", free < LITTLE_FREE ? Verdict.NOTE : Verdict.GOOD, text);
     } catch (IOException e) {

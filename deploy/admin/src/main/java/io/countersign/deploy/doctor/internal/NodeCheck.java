@@ -80,6 +80,7 @@ final class NodeCheck {
     Optional<NodeConfig> config = configuration();
     TokenCheck.files(folder.path()).ifPresent(parts::add);
     config.ifPresent(this::keys);
+    config.ifPresent(this::disks);
     validator();
     boolean runs = process();
     if (config.isPresent() && !runs) {
@@ -100,6 +101,22 @@ final class NodeCheck {
       problems("configuration", e);
       return Optional.empty();
     }
+  }
+
+  /**
+   * Reports the node's disks that lack room. Its log and its journal may be on other disks than the
+   * ring's directory.
+   */
+  private void disks(NodeConfig config) {
+    List<Path> written = new ArrayList<>(List.of(config.log()));
+    if (config.part() instanceof NodeConfig.CoordinatorPart coordinator) {
+      written.add(coordinator.journal());
+    }
+    written.stream()
+        .filter(Files::isDirectory)
+        .map(MachineCheck::disk)
+        .filter(disk -> disk.verdict() == Verdict.WRONG)
+        .forEach(parts::add);
   }
 
   private void validator() {
