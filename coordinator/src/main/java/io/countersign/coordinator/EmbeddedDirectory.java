@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,6 +69,8 @@ public final class EmbeddedDirectory implements RequestDirectory {
 
   /** Number of ended requests from the last scan to the next. */
   private volatile int step;
+
+  private volatile Supplier<Optional<String>> lackOfRoom = Optional::empty;
 
   private final Map<String, Integer> adminThisHour = new HashMap<>();
   private Instant hourEnds = Instant.MIN;
@@ -133,6 +136,11 @@ public final class EmbeddedDirectory implements RequestDirectory {
     return archiver;
   }
 
+  /** Makes the journal count as full whenever the supplier gives a reason. */
+  public void refuseWhile(Supplier<Optional<String>> reason) {
+    lackOfRoom = reason;
+  }
+
   @Override
   public boolean holds(String persistenceId) {
     return journal.holds(persistenceId);
@@ -146,7 +154,7 @@ public final class EmbeddedDirectory implements RequestDirectory {
   @Override
   public Optional<String> whyFull() {
     if (journal.size() < bounds.full()) {
-      return Optional.empty();
+      return lackOfRoom.get();
     }
     lookAgain();
     return Optional.of("the journal has " + journal.size() + " requests, most of them" + NEXT_STEP);

@@ -7,17 +7,19 @@ import java.io.Reader;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Implements {@link JournalFrames} for a {@link JournalFile}, so that the replication can read and
  * append the file's encoded writes.
  */
-record FileFrames(JournalStore store, EventIndex index, JournalWriter writer)
+record FileFrames(JournalStore store, EventIndex index, JournalWriter writer, DamageWatch watch)
     implements JournalFrames {
   @Override
   public void check(byte[] frame, EventFilter filter) throws IOException {
@@ -58,6 +60,21 @@ record FileFrames(JournalStore store, EventIndex index, JournalWriter writer)
   }
 
   @Override
+  public boolean leavesGap(byte[] frame) throws IOException {
+    if (!(FramePayload.decode(frame) instanceof FramePayload.Write write)) {
+      return false;
+    }
+    // An id without events may have moved to an archive.
+    long highest = index.highestSequenceNr(write.persistenceId());
+    return highest > 0 && write.firstSequenceNr() > highest + 1;
+  }
+
+  @Override
+  public void onDamage(Consumer<String> listener) {
+    watch.listen(listener);
+  }
+
+  @Override
   public byte[] nextFrame(String persistenceId, int serializerId, String manifest, byte[] event)
       throws IOException {
     long number = index.highestSequenceNr(persistenceId) + 1;
@@ -91,6 +108,15 @@ record FileFrames(JournalStore store, EventIndex index, JournalWriter writer)
 
       @Override
       public Optional<byte[]> next() throws IOException {
+        return watch.during(this::read);
+      }
+
+      private Optional<byte[]> read() throws IOException {
+        if (at == Frame.FILE_HEADER_OCTETS
+            && !Arrays.equals(
+                JournalScan.read(in, 0, Frame.FILE_HEADER_OCTETS), Frame.fileHeader())) {
+          throw new JournalDamaged(store.name(), 0, "it has no valid journal header");
+        }
         if (at >= end) {
           return Optional.empty();
         }

@@ -68,11 +68,15 @@ public final class FileJournalStore implements JournalStore {
       DurableFiles.syncParent(folder);
     }
     if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
-      throw new JournalDamaged(folder.toString(), 0, "is not a folder but a link or a file");
+      throw new JournalDamaged(
+          folder.toString(),
+          0,
+          "is not a folder but a link or a file",
+          "Put the folder itself there");
     }
     Path file = folder.resolve(NAME);
     if (Files.isSymbolicLink(file)) {
-      throw new JournalDamaged(file.toString(), 0, "is a link");
+      throw new JournalDamaged(file.toString(), 0, "is a link", "Put the file itself there");
     }
     FolderLock lock = FolderLock.acquire(folder.resolve("journal.lock"));
     boolean opened = false;

@@ -77,12 +77,32 @@ public final class JournalArchive {
     ArchiveWriter.write(file, ids, from, serializer);
   }
 
+  /** Is told of the progress of a check, and may end it by throwing. */
+  @FunctionalInterface
+  public interface Progress {
+    void afterReading(long bytes) throws IOException;
+  }
+
+  /**
+   * Reads a whole file.
+   *
+   * @throws IOException as {@link #read}
+   */
+  public static void verify(Path file, Progress progress) throws IOException {
+    scan(file, write -> {}, progress);
+  }
+
   /** Returns the offset at which the file's whole frames end. */
   static long length(Path file) throws IOException {
     return scan(file, write -> {});
   }
 
   private static long scan(Path file, Consumer<FramePayload.Write> writes) throws IOException {
+    return scan(file, writes, bytes -> {});
+  }
+
+  private static long scan(Path file, Consumer<FramePayload.Write> writes, Progress progress)
+      throws IOException {
     try (SeekableByteChannel in = Files.newByteChannel(file)) {
       Optional<Integer> version = Frame.version(JournalScan.read(in, 0, Frame.FILE_HEADER_OCTETS));
       if (version.isEmpty()) {
@@ -114,6 +134,7 @@ public final class JournalArchive {
         if (frame.payload() instanceof FramePayload.Write write) {
           writes.accept(write);
         }
+        progress.afterReading(frame.octets().length);
         previous = at;
         at += Frame.HEADER_OCTETS + frame.octets().length;
       }

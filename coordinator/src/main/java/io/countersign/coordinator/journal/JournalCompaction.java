@@ -44,6 +44,9 @@ final class JournalCompaction {
 
   /** Copies and syncs up to an offset, which must be the end of a batch. */
   void copy(long until) throws IOException {
+    if (copied == until && unwritten.size() == 0) {
+      return; // A journal that is being replaced may be lost.
+    }
     try (SeekableByteChannel in = store.read()) {
       copy(in, store.name(), until);
     }

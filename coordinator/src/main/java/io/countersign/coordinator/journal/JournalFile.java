@@ -26,6 +26,7 @@ public final class JournalFile implements Closeable {
   private final JournalWriter writer;
   private final Clock clock;
   private final Optional<String> torn;
+  private final DamageWatch watch = new DamageWatch();
 
   private JournalFile(
       JournalStore store,
@@ -136,7 +137,7 @@ public final class JournalFile implements Closeable {
     }
     try (SeekableByteChannel in = open) {
       for (long offset : frames) {
-        FramePayload.Write write = read(in, offset, persistenceId);
+        FramePayload.Write write = watch.during(() -> read(in, offset, persistenceId));
         for (int i = 0; i < write.events().size(); i++) {
           long sequenceNr = write.firstSequenceNr() + i;
           if (sequenceNr >= first && sequenceNr <= to && left > 0) {
@@ -160,7 +161,7 @@ public final class JournalFile implements Closeable {
 
   /** Returns the journal's frames, for replication. Their type is internal. */
   public JournalFrames frames() {
-    return new FileFrames(store, index, writer);
+    return new FileFrames(store, index, writer, watch);
   }
 
   /** Returns a reader of the durable events. Its type is internal. */

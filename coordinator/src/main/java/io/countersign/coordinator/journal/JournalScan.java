@@ -62,7 +62,10 @@ final class JournalScan {
     Optional<Integer> version = Frame.version(head);
     if (version.isPresent() && version.get() != JournalLimits.VERSION) {
       throw new JournalDamaged(
-          store.name(), 0, Versions.unreadable(version.get(), JournalLimits.VERSION));
+          store.name(),
+          0,
+          Versions.unreadable(version.get(), JournalLimits.VERSION),
+          "The coordinator does not start on it");
     }
     boolean begun =
         in.size() < Frame.FILE_HEADER_OCTETS

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,7 +104,8 @@ public final class SyncedJournal implements Extension {
         throw new IllegalArgumentException(
             PLUGIN_ID + ".dir is not set: give the directory of the coordinator's journal");
       }
-      JournalFile file = open(setup, Path.of(dir));
+      JournalFile file =
+          open(setup.orElse(new JournalSetup(UnaryOperator.identity())), Path.of(dir));
       file.torn()
           .ifPresent(copy ->
               LOG.warn(
@@ -115,10 +117,16 @@ public final class SyncedJournal implements Extension {
       return new SyncedJournal(file);
     }
 
-    private static JournalFile open(Optional<JournalSetup> setup, Path dir) {
+    private static JournalFile open(JournalSetup setup, Path dir) {
       try {
-        JournalStore disk = FileJournalStore.open(dir);
-        return open(setup.map(s -> s.apply(disk)).orElse(disk));
+        try {
+          return JournalFile.open(setup.apply(FileJournalStore.open(dir)), Clock.systemUTC());
+        } catch (JournalDamaged e) {
+          if (!e.isCorrupt() || !setup.disposal().setAside(e.damage())) {
+            throw e;
+          }
+          return JournalFile.open(setup.apply(FileJournalStore.open(dir)), Clock.systemUTC());
+        }
       } catch (IOException e) {
         throw new UncheckedIOException(Causes.of(e), e);
       }

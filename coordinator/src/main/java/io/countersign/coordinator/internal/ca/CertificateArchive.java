@@ -88,6 +88,11 @@ public final class CertificateArchive {
     this.root = journal.resolve(DIRECTORY);
   }
 
+  /** Reads a whole file, and throws if it is damaged. */
+  public static void verify(Path file) throws IOException {
+    var _ = ArchiveFile.read(file.resolveSibling(""), String.valueOf(file.getFileName()));
+  }
+
   /** Writes a file. It counts as archived only after {@link #listNewFiles}. */
   void write(String folder, List<ArchiveFile.Item> items) throws IOException {
     ArchiveFile.write(root.resolve(folder), items);

@@ -18,6 +18,7 @@ public final class ReplicatedCaStorage implements CaStorage {
   public static final String ARCHIVE_FOLDER = CertificateArchive.DIRECTORY;
 
   private final CaStorage files;
+  private volatile CaStorage reading;
   private volatile @Nullable Replicator replicator;
 
   /** Brings changes to all coordinators. A call returns when this one's files have the change. */
@@ -29,6 +30,7 @@ public final class ReplicatedCaStorage implements CaStorage {
 
   ReplicatedCaStorage(Map<String, String> settings) {
     this.files = new FileCaStorage(settings);
+    this.reading = files;
   }
 
   /** Returns the files in a journal's directory, with no replication. */
@@ -41,8 +43,13 @@ public final class ReplicatedCaStorage implements CaStorage {
     return files;
   }
 
-  /** Sets the destination of writes. Until then, they fail. */
-  public void replicateThrough(Replicator group) {
+  /**
+   * Sets the destination of writes. Until then, they fail.
+   *
+   * @param checked reads {@link #files}, and mends a value that is damaged
+   */
+  public void replicateThrough(Replicator group, CaStorage checked) {
+    reading = checked;
     replicator = group;
   }
 
@@ -66,7 +73,7 @@ public final class ReplicatedCaStorage implements CaStorage {
 
   @Override
   public Optional<byte[]> read(String folder, String name) throws IOException {
-    return files.read(folder, name);
+    return reading.read(folder, name);
   }
 
   @Override

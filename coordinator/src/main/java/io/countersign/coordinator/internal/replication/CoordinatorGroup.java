@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.io.DaemonThreads;
+import io.countersign.protocol.internal.io.FreeSpace;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.wire.RecordTaker;
 import java.io.IOException;
@@ -46,11 +47,15 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
   private final Setup setup;
   private final ExecutorService threads = Executors.newCachedThreadPool(CoordinatorGroup::daemon);
   private final GroupWriter writer = new GroupWriter();
+  private final DiskHealth disk;
+  private final PeerFiles files;
+  private final CheckedValues values;
   private final CopySender sender;
   private final MemberLifecycle lifecycle;
   private final PeerWatch peers;
   private final GroupRecords records;
   private final GroupArchiving archiving;
+  private final Scrubber scrubber;
   private final CountDownLatch closing = new CountDownLatch(1);
   private final Thread membershipThread = daemon(this::maintainMembership);
 
@@ -64,6 +69,7 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
    *
    * @param name this coordinator's name
    * @param recordFiles the coordinator's own store of configuration records
+   * @param spareRecords mends the files of that store
    * @param archiver moves old requests out of the replica's journal
    * @param closer ends the open requests in the journal when an operator orders a new group
    * @param formerDatabase fills that journal instead, if the order names a database
@@ -73,6 +79,7 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
       int apiPort,
       Ring ring,
       RecordTaker.Keeper recordFiles,
+      SpareRecords spareRecords,
       Replica replica,
       EmbeddedArchiver archiver,
       OpenRequestCloser closer,
@@ -82,13 +89,38 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
     MemberFolder folder() {
       return new MemberFolder(replica.folder());
     }
+
+    /** Returns this setup with a replica that has its CA database in another storage. */
+    private Setup with(CaStorage values) {
+      Replica other = new Replica(replica.folder(), replica.journal(), values, replica.known());
+      return new Setup(
+          name,
+          apiPort,
+          ring,
+          recordFiles,
+          spareRecords,
+          other,
+          archiver,
+          closer,
+          formerDatabase,
+          link,
+          clock);
+    }
   }
 
-  private CoordinatorGroup(Setup setup) {
-    this.setup = setup;
-    CaStorage values = setup.replica().values();
-    this.sender = new CopySender(setup.replica(), setup.archiver());
-    this.lifecycle = new MemberLifecycle(setup, sender, threads);
+  private CoordinatorGroup(Setup given, DiskHealth.Gauge gauge, Duration scrubInterval) {
+    this.disk = new DiskHealth(given.replica(), gauge);
+    this.files = new PeerFiles(given.replica().folder(), given.link(), this::otherCoordinators);
+    this.values =
+        new CheckedValues(
+            given.replica(),
+            files,
+            disk,
+            () -> member().filter(RaftMember::isCaughtUp).isPresent());
+    this.setup = given.with(values);
+    this.sender = new CopySender(setup.replica(), values, setup.archiver());
+    JournalMender mender = new JournalMender(setup, threads);
+    this.lifecycle = new MemberLifecycle(setup, sender, disk, mender, threads);
     this.records =
         new GroupRecords(setup.ring(), setup.recordFiles(), values, writer, setup.link());
     this.peers =
@@ -101,15 +133,50 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
             setup.link(),
             this::otherCoordinators,
             () -> lifecycle.running().map(RunningMember::machine));
+    this.scrubber =
+        new Scrubber(
+            scrubInterval,
+            List.of(ifMember(pace -> mender.checkLength()), pace -> lifecycle.mendFiles()),
+            List.of(
+                ifMember(mender::checkFrames),
+                lifecycle::checkLog,
+                pace -> setup.spareRecords().check(pace, disk),
+                ifMember(values::checkAll),
+                ifMember(new ArchiveCheck(files, disk))));
+  }
+
+  /** Skips a check of the replica while that is not the group's, or is about to be replaced. */
+  private Scrubber.Check ifMember(Scrubber.Check check) {
+    return pace -> {
+      if (member().filter(it -> it.hasCheckpoint() && !it.isInstallingCopy()).isPresent()) {
+        check.run(pace);
+      }
+    };
   }
 
   /** Starts to take part in the background. */
   public static CoordinatorGroup start(Setup setup) {
-    CoordinatorGroup group = new CoordinatorGroup(setup);
+    return start(setup, FreeSpace::of, Scrubber.INTERVAL);
+  }
+
+  /** Starts with another measure of free space and another interval of checks, for tests. */
+  static CoordinatorGroup start(Setup setup, DiskHealth.Gauge gauge, Duration scrubInterval) {
+    CoordinatorGroup group = new CoordinatorGroup(setup, gauge, scrubInterval);
+    setup.replica().journal().onDamage(group::markDamaged);
     setup.archiver().follow(group.archiving);
     group.writer.start();
     group.membershipThread.start();
+    group.scrubber.start();
     return group;
+  }
+
+  /** Notes damage that a reader of the journal has met. The member then stops, and mends it. */
+  private void markDamaged(String damage) {
+    try {
+      setup.folder().markDamaged(damage);
+    } catch (IOException e) {
+      failure = Optional.of(e);
+    }
   }
 
   private static Thread daemon(Runnable work) {
@@ -124,6 +191,19 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
   /** Returns the writer that commits the CA database's writes to the group. */
   public ReplicatedCaStorage.Replicator caWriter() {
     return writer;
+  }
+
+  /** Returns this coordinator's CA database for reading, which mends a value that is damaged. */
+  public CaStorage caReader() {
+    return values;
+  }
+
+  /** Returns why this coordinator takes no new requests, if its disk has too little room. */
+  public Optional<String> lackOfRoom() {
+    return Optional.of(disk.report().lowRoom())
+        .filter(why -> !why.isEmpty())
+        .map(why ->
+            "the disk of %s is nearly full: %s. Free some space".formatted(setup.name(), why));
   }
 
   /** Returns the store of configuration records, which shares them with the other members. */
@@ -156,7 +236,11 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
   /** Takes the lease if this coordinator leads a group with most of the ring's coordinators. */
   public boolean takeLease() {
     Optional<RaftMember> leader = member().filter(RaftMember::isLeader);
-    return leader.isPresent() && membership().hasMajority() && writer.take(leader.get());
+    return leader.isPresent()
+        && !lifecycle.mustSuspend()
+        && membership().hasMajority()
+        && !membership().hasBetterLeader()
+        && writer.take(leader.get());
   }
 
   /** Returns false if the lease is lost. */
@@ -218,22 +302,28 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
       case APPEND -> raftCalls().append(caller, request);
       case SNAPSHOT -> raftCalls().snapshot(caller, request);
       case TAKE_OVER -> raftCalls().takeOver(caller, request);
-      case COPY -> copyPage(caller, CopySender.PageRequest.read(request));
+      case COPY -> copyPage(caller, PeerCall.read(request, CopySender.PageRequest.class));
+      case FILE -> files.answer(request);
       case RECORD -> records.answer(request);
       case ARCHIVE -> archiving.answer(request);
     };
   }
 
   /**
-   * Returns a page of a copy. Only a leader begins one, but it need not be ready, and it finishes
-   * the copy after it has stepped down: without the caller, it may have no majority.
+   * Returns a page of a copy. Only a leader begins a copy of the whole replica, but it need not be
+   * ready, and it finishes the copy after it has stepped down: without the caller, it may have no
+   * majority. Any member that has come far enough sends its journal alone.
    */
   private byte[] copyPage(String caller, CopySender.PageRequest request) throws IOException {
-    Optional<RaftMember> member = member();
-    boolean maySend =
-        member.isPresent()
-            && (request.page() == 0 ? member.get().isElected() : !member.get().isInstallingCopy());
-    if (!maySend) {
+    RaftMember member = member().orElseThrow(() -> new IOException("it is not in the group"));
+    Long journalUpTo = request.journalUpTo();
+    if (member.isInstallingCopy() || setup.folder().isDamaged()) {
+      throw new IOException("its own journal is being replaced");
+    }
+    if (journalUpTo != null && member.applied() < journalUpTo) {
+      throw new IOException("its journal has not come as far");
+    }
+    if (journalUpTo == null && request.page() == 0 && !member.isElected()) {
       throw new IOException("it does not lead the coordinators");
     }
     return sender.page(caller, request);
@@ -250,7 +340,7 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
 
   /** Returns the status that this coordinator reports to the others. */
   MemberStatus status() {
-    return lifecycle.status(this::dutyOf, peers.heard()).restored(restore);
+    return lifecycle.status(this::dutyOf, peers.heard()).with(restore, disk.report());
   }
 
   private Duty dutyOf(RaftMember member) {
@@ -292,7 +382,13 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
       do {
         peers.poll(otherCoordinators(), status());
         sender.closeIdleCopies();
-        failure = member().flatMap(RaftMember::failure);
+        disk.refresh();
+
+        if (lifecycle.mustSuspend()) {
+          releaseLease();
+          lifecycle.suspend();
+        }
+        member().flatMap(RaftMember::failure).ifPresent(cause -> failure = Optional.of(cause));
         if (failure.isEmpty() && peers.hasAskedAll()) {
           lifecycle.advance(membership());
           Optional<RaftMember> leader = member().filter(RaftMember::isLeader);
@@ -309,11 +405,12 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
   }
 
   /**
-   * Does a leader's periodic work: hands over if it cannot serve, and changes the voters to match
-   * the configuration record.
+   * Does a leader's periodic work: hands over if it cannot serve or another is better at it, and
+   * changes the voters to match the configuration record.
    */
   private void lead(RaftMember member, Membership membership) throws IOException {
-    if (!writer.holdsLease() && !isReady() && membership.hasMajority()) {
+    boolean cannotServe = !writer.holdsLease() && !isReady();
+    if ((cannotServe || membership.hasBetterLeader()) && membership.hasMajority()) {
       handOver(membership);
     }
     Optional<List<String>> voters = membership.nextVoters();
@@ -340,6 +437,7 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
   public void close() throws IOException {
     closing.countDown();
     writer.release();
+    scrubber.close();
     try {
       membershipThread.join();
     } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.replication;
 
+import io.countersign.coordinator.internal.ca.CaStorage;
 import io.countersign.coordinator.internal.ca.ReplicatedCaStorage;
 import io.countersign.coordinator.internal.retention.EmbeddedArchiver;
 import io.countersign.coordinator.journal.JournalFile;
@@ -48,7 +49,7 @@ final class CopyReceiver implements AutoCloseable {
   private static final int TRIES_PER_PAGE = 3;
 
   /** Leaves room for the logs. */
-  private static final long RESERVE_BYTES = 256L << 20;
+  static final long RESERVE_BYTES = 256L << 20;
 
   private final Replica replica;
   private final MemberFolder folder;
@@ -67,8 +68,10 @@ final class CopyReceiver implements AutoCloseable {
    * A leader's offer of a copy of its replica, complete up to at least {@code entry}. It names no
    * term: a leader that needs this member for its majority steps down during a long copy, and is
    * elected again.
+   *
+   * @param journalOnly true to leave out the CA database. Then {@code source} need not lead
    */
-  record Offer(String leader, TermIndex entry) {}
+  record Offer(String source, TermIndex entry, boolean journalOnly) {}
 
   private record Fetch(Offer offer, FutureTask<Boolean> task) {}
 
@@ -130,7 +133,7 @@ final class CopyReceiver implements AutoCloseable {
   private synchronized FutureTask<Boolean> start(Offer offer) {
     if (fetch == null || !fetch.offer().equals(offer)) {
       cancel();
-      fetch = new Fetch(offer, new FutureTask<>(() -> fetchFrom(offer.leader())));
+      fetch = new Fetch(offer, new FutureTask<>(() -> fetch(offer)));
       threads.execute(fetch.task());
     }
     return fetch.task();
@@ -143,8 +146,8 @@ final class CopyReceiver implements AutoCloseable {
     }
   }
 
-  /** Downloads the leader's replica page by page into a temporary directory. */
-  private boolean fetchFrom(String leader) throws IOException {
+  /** Downloads the source's replica page by page into a temporary directory. */
+  private boolean fetch(Offer offer) throws IOException {
     synchronized (fetchLock) {
       Path directory = folder.arrivingCopy();
       FileTrees.delete(directory);
@@ -156,13 +159,13 @@ final class CopyReceiver implements AutoCloseable {
                 journal.frames(),
                 ReplicatedCaStorage.filesIn(directory),
                 replica.known());
-        byte[] page = page(leader, 0, Replica.archivesIn(replica.folder()));
+        byte[] page = page(offer, 0, Replica.archivesIn(replica.folder()));
         for (int number = 1; page.length > 0; number++) {
           if (!copy.apply(copy.read(page))) {
-            throw new IOException(leader + " sent events out of order");
+            throw new IOException(offer.source() + " sent events out of order");
           }
           requireSpace(copy.journal().length());
-          page = page(leader, number, List.of());
+          page = page(offer, number, List.of());
         }
         // Installing asks for this, even if the copy is empty or shorter than the present journal.
         requireSpace(replica.journal().length());
@@ -183,11 +186,12 @@ final class CopyReceiver implements AutoCloseable {
   }
 
   /** Fetches one page, and retries a failed call. */
-  private byte[] page(String leader, int number, List<String> archives) throws IOException {
-    byte[] request = Json.write(new CopySender.PageRequest(number, archives));
+  private byte[] page(Offer offer, int number, List<String> archives) throws IOException {
+    Long journalUpTo = offer.journalOnly() ? offer.entry().getIndex() : null;
+    byte[] request = Json.write(new CopySender.PageRequest(number, archives, journalUpTo));
     for (int tries = 1; ; tries++) {
       try {
-        return link.call(leader, PeerCall.COPY, request, PAGE_TIME);
+        return link.call(offer.source(), PeerCall.COPY, request, PAGE_TIME);
       } catch (IOException e) {
         if (tries == TRIES_PER_PAGE || Thread.currentThread().isInterrupted()) {
           throw e;
@@ -208,12 +212,14 @@ final class CopyReceiver implements AutoCloseable {
     }
     fetch = null;
     if (setAside && !replica.isEmpty()) {
-      LOG.warn("this coordinator's former journal is kept in {}", folder.setAside());
+      LOG.warn(
+          "this coordinator's former journal is kept in {}",
+          new SetAside(replica.folder()).keepReplica());
     }
     TermIndex entry = arrived.offer().entry();
     FileTrees.delete(folder.acceptedCopy(entry.getIndex()));
     DurableFiles.move(folder.arrivingCopy(), folder.acceptedCopy(entry.getIndex()));
-    LOG.info("copied the journal of {}", arrived.offer().leader());
+    LOG.info("copied the journal of {}", arrived.offer().source());
     return entry;
   }
 
@@ -224,13 +230,7 @@ final class CopyReceiver implements AutoCloseable {
       return;
     }
     synchronized (archiver) {
-      for (String archive : Replica.archivesIn(copy)) {
-        Path target = replica.folder().resolve(archive);
-        FileTrees.createDirectory(target.resolveSibling(""));
-        if (!Files.exists(target)) {
-          DurableFiles.move(copy.resolve(archive), target);
-        }
-      }
+      moveArchives(copy);
       Path values = copy.resolve(ReplicatedCaStorage.FOLDER);
       if (Files.exists(values)) {
         Path target = replica.folder().resolve(ReplicatedCaStorage.FOLDER);
@@ -239,10 +239,47 @@ final class CopyReceiver implements AutoCloseable {
         }
         DurableFiles.move(values, target);
       }
+      FileTrees.delete(folder.checksums());
       replica.journal().replaceWith(copy);
       DurableFiles.syncDirectory(replica.folder());
     }
     FileTrees.delete(copy);
+  }
+
+  /**
+   * Installs the journal that {@link #require} has just confirmed, with the archives and the plans
+   * of archives that belong to it. After a crash, the caller fetches it again.
+   */
+  void installJournal() throws IOException {
+    cancel();
+    Path copy = folder.arrivingCopy();
+    CaStorage plans = ReplicatedCaStorage.filesIn(copy);
+    synchronized (archiver) {
+      moveArchives(copy);
+      plans.forEachName(
+          GroupArchiving.PLANS,
+          name ->
+              replica
+                  .values()
+                  .write(
+                      GroupArchiving.PLANS,
+                      name,
+                      plans.read(GroupArchiving.PLANS, name).orElseThrow()));
+      replica.journal().replaceWith(copy);
+      DurableFiles.syncDirectory(replica.folder());
+    }
+    FileTrees.delete(copy);
+  }
+
+  /** Moves the archives that the replica lacks out of a copy. */
+  private void moveArchives(Path copy) throws IOException {
+    for (String archive : Replica.archivesIn(copy)) {
+      Path target = replica.folder().resolve(archive);
+      FileTrees.createDirectory(target.resolveSibling(""));
+      if (!Files.exists(target)) {
+        DurableFiles.move(copy.resolve(archive), target);
+      }
+    }
   }
 
   /** Cancels the download, waits until it has stopped, and deletes it. */

@@ -1,9 +1,9 @@
 package io.countersign.coordinator.internal.replication;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.coordinator.internal.retention.EmbeddedArchiver;
 import io.countersign.coordinator.journal.internal.JournalFrames;
-import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.internal.form.MayLack;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -34,6 +34,7 @@ final class CopySender implements AutoCloseable {
   private static final Duration LONGEST_DELAY = Duration.ofHours(6);
 
   private final Replica replica;
+  private final CheckedValues values;
   private final EmbeddedArchiver archiver;
   private final Map<String, Copy> copies = new ConcurrentHashMap<>();
   private volatile MonotonicTime lastIdle = MonotonicTime.now();
@@ -42,31 +43,30 @@ final class CopySender implements AutoCloseable {
    * A call for a page. Page 0 begins a copy, and the last page may be asked for again.
    *
    * @param archives the archives that the caller already has, which are not sent
+   * @param journalUpTo present if the caller has its own CA database, and needs only a journal that
+   *     has the log up to this index
    */
-  record PageRequest(int page, List<String> archives) {
-    static PageRequest read(byte[] json) throws IOException {
-      try {
-        return Json.readIgnoringUnknown("copy", json, PageRequest.class);
-      } catch (EvidenceException e) {
-        throw new IOException("the call cannot be read: " + e.getMessage(), e);
-      }
-    }
-  }
+  @MayLack("journalUpTo")
+  record PageRequest(
+      int page,
+      List<String> archives,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long journalUpTo) {}
 
   /**
    * Creates the sender.
    *
    * @param archiver removes no request from the journal while its monitor is held
    */
-  CopySender(Replica replica, EmbeddedArchiver archiver) {
+  CopySender(Replica replica, CheckedValues values, EmbeddedArchiver archiver) {
     this.replica = replica;
+    this.values = values;
     this.archiver = archiver;
   }
 
   /** Returns encoded {@link Change}s. An empty page ends the copy. */
   byte[] page(String caller, PageRequest request) throws IOException {
     if (request.page() == 0) {
-      Copy previous = copies.put(caller, new Copy(request.archives()));
+      Copy previous = copies.put(caller, new Copy(request));
       if (previous != null) {
         previous.close();
       }
@@ -123,16 +123,14 @@ final class CopySender implements AutoCloseable {
     private volatile boolean ended;
 
     /** Reads the archiving plans together with the journal, to which they apply. */
-    Copy(List<String> callersArchives) throws IOException {
-      this.callersArchives = Set.copyOf(callersArchives);
-      this.folders = new ArrayDeque<>(replica.valueFolders());
+    Copy(PageRequest request) throws IOException {
+      this.callersArchives = Set.copyOf(request.archives());
+      this.folders =
+          new ArrayDeque<>(request.journalUpTo() == null ? values.knownFolders() : Set.of());
       folders.remove(GroupArchiving.PLANS);
       synchronized (archiver) {
-        replica
-            .values()
-            .forEachName(
-                GroupArchiving.PLANS,
-                name -> value(GroupArchiving.PLANS, name).ifPresent(plans::add));
+        values.forEachName(
+            GroupArchiving.PLANS, name -> value(GroupArchiving.PLANS, name).ifPresent(plans::add));
         this.frames = replica.journal().read();
       }
     }
@@ -177,7 +175,7 @@ final class CopySender implements AutoCloseable {
       while (!names.isEmpty() || !folders.isEmpty()) {
         if (names.isEmpty()) {
           folder = folders.remove();
-          replica.values().forEachName(folder, names::add);
+          values.forEachKnownName(folder, names::add);
         } else {
           Optional<Change> value = value(folder, names.remove());
           if (value.isPresent()) {
@@ -189,7 +187,7 @@ final class CopySender implements AutoCloseable {
     }
 
     private Optional<Change> value(String in, String name) throws IOException {
-      return replica.values().read(in, name).map(bytes -> new Change.Put(in, name, bytes));
+      return values.readSound(in, name).map(bytes -> new Change.Put(in, name, bytes));
     }
 
     private Optional<Change> nextArchivePart() throws IOException {

@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -29,11 +31,20 @@ final class FileTrees {
     }
   }
 
+  /** Returns a small file's content, or empty if it does not exist. */
+  static Optional<byte[]> read(Path file) throws IOException {
+    try {
+      return Optional.of(Files.readAllBytes(file));
+    } catch (NoSuchFileException absent) {
+      return Optional.empty();
+    }
+  }
+
   /** Durably creates a directory and its missing parents. */
   static Path createDirectory(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       createDirectory(directory.toAbsolutePath().resolveSibling(""));
-      Files.createDirectory(directory, FileAccess.privateDirectory(directory));
+      Files.createDirectories(directory, FileAccess.privateDirectory(directory));
       DurableFiles.syncParent(directory);
     }
     return directory;

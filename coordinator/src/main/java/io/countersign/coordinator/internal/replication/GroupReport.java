@@ -35,7 +35,8 @@ record GroupReport(GroupState state, Optional<MemberStatus> earlier) {
                     stateOf(status),
                     status.committed(),
                     status.problem(),
-                    status.restore())));
+                    status.restore(),
+                    status.disk())));
     state.silent().forEach((name, why) -> members.add(new Member(name, Member.SILENT, -1, why)));
     members.sort(Comparator.comparing(Member::name));
     return new CoordinatorReport(
@@ -46,6 +47,9 @@ record GroupReport(GroupState state, Optional<MemberStatus> earlier) {
   private String stateOf(MemberStatus member) {
     if (member.stage() == Stage.DATABASE) {
       return Member.OTHER_STORE;
+    }
+    if (member.stage() == Stage.MENDING || member.stage() == Stage.FULL) {
+      return member.stage() == Stage.FULL ? Member.FULL : Member.MENDING;
     }
     if (!votes(member)) {
       return Member.JOINING;

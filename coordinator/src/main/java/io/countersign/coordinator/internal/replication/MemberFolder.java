@@ -1,6 +1,5 @@
 package io.countersign.coordinator.internal.replication;
 
-import io.countersign.coordinator.internal.ca.ReplicatedCaStorage;
 import io.countersign.coordinator.internal.retention.ArchiveBatch;
 import io.countersign.coordinator.journal.FileJournalStore;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -8,14 +7,10 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.util.List;
-import java.util.Locale;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 
@@ -34,7 +29,7 @@ public record MemberFolder(Path journal) {
   /** The name of the directory. */
   public static final String NAME = "raft";
 
-  /** The directory, within the journal's, of the data that a copy from the leader has replaced. */
+  /** The directory, within the journal's, of the data that the coordinator has replaced. */
   public static final String SET_ASIDE = "set-aside";
 
   /**
@@ -42,9 +37,6 @@ public record MemberFolder(Path journal) {
    * coordinator never founds a group from outdated data.
    */
   private static final String REPLICATED = "replicated";
-
-  private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssSSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   /**
    * The content of {@code member.json}: a member's id and its group.
@@ -74,6 +66,29 @@ public record MemberFolder(Path journal) {
     return root().resolve("member.json");
   }
 
+  Path checkpointFile() {
+    return root().resolve("checkpoint.json");
+  }
+
+  Path journalFile() {
+    return journal.resolve(FileJournalStore.NAME);
+  }
+
+  /** Returns the file of {@link KeptVotes}. */
+  Path votesFile() {
+    return root().resolve("votes");
+  }
+
+  /** Returns the directory of the checksums of {@link CheckedValues}. */
+  Path checksums() {
+    return root().resolve("checksums");
+  }
+
+  /** Returns the directory of an archive that arrives in place of a damaged one. */
+  Path arrivingArchive() {
+    return root().resolve("copy-of-archive");
+  }
+
   /** Returns the directory in which Ratis keeps its votes and its log. */
   Path ratis() {
     return root().resolve("ratis");
@@ -94,9 +109,9 @@ public record MemberFolder(Path journal) {
     return read(identityFile(), Identity.class);
   }
 
-  /** Deletes the directory and creates it again with a new member id. */
+  /** Gives up any former id, and creates a new one. */
   Identity create(String coordinator, String group, boolean founder) throws IOException {
-    delete();
+    giveUpId();
     FileTrees.createDirectory(ratis());
     String order = order().map(RegroupOrder::serial).orElse("");
     Identity identity = new Identity(1, MemberIds.create(coordinator), group, founder, order);
@@ -106,13 +121,13 @@ public record MemberFolder(Path journal) {
 
   /** Returns the last saved checkpoint, if there is one. */
   Optional<Checkpoint> checkpoint() throws IOException {
-    return read(root().resolve("checkpoint.json"), Checkpoint.class);
+    return read(checkpointFile(), Checkpoint.class);
   }
 
   /** Durably replaces the checkpoint, and marks the journal as replicated. */
   void save(Checkpoint checkpoint) throws IOException {
     markReplicated();
-    DurableFiles.replace(root().resolve("checkpoint.json"), Json.write(checkpoint));
+    DurableFiles.replace(checkpointFile(), Json.write(checkpoint));
   }
 
   /** Returns true if a group has written the journal, which may therefore lag. */
@@ -120,9 +135,62 @@ public record MemberFolder(Path journal) {
     return Files.exists(journal.resolve(REPLICATED));
   }
 
-  /** Deletes the member id and the Raft log. The journal and the CA database stay. */
-  void delete() throws IOException {
+  /**
+   * Moves the member id and the Raft log aside, since the log may have entries that no journal has.
+   * The journal and the CA database stay.
+   */
+  void giveUpId() throws IOException {
+    if (Files.exists(ratis())) {
+      FileTrees.delete(checksums());
+      DurableFiles.move(root(), new SetAside(journal).newDirectory().resolve(NAME));
+    }
     FileTrees.delete(root());
+  }
+
+  private Path damageFile() {
+    return root().resolve("journal-damaged");
+  }
+
+  /** Returns true from the discovery of damage in the journal's file until it is replaced. */
+  public boolean isDamaged() {
+    return Files.exists(damageFile());
+  }
+
+  /** Returns what {@link #markDamaged} was told. */
+  String damage() throws IOException {
+    return new String(FileTrees.read(damageFile()).orElse(new byte[0]), StandardCharsets.UTF_8);
+  }
+
+  /** Durably notes that the journal's file is damaged, and keeps that file. */
+  void markDamaged(String damage) throws IOException {
+    synchronized (MemberFolder.class) {
+      if (!isDamaged()) {
+        new SetAside(journal).keepDamaged(journalFile(), damage);
+        FileTrees.createDirectory(root());
+        DurableFiles.replace(damageFile(), damage.getBytes(StandardCharsets.UTF_8));
+      }
+    }
+  }
+
+  void clearDamage() throws IOException {
+    if (Files.deleteIfExists(damageFile())) {
+      DurableFiles.syncDirectory(root());
+    }
+  }
+
+  /**
+   * Moves a journal that cannot be opened aside, so that the coordinator starts with an empty one
+   * and copies another's. Returns false, and does nothing, if the others may have no copy of it.
+   *
+   * @param self this coordinator's name
+   */
+  public boolean setDamagedJournalAside(String self, String damage) throws IOException {
+    if (!wasReplicated() || order().filter(it -> it.source().equals(self)).isPresent()) {
+      return false;
+    }
+    markDamaged(damage);
+    Files.delete(journalFile());
+    return true;
   }
 
   private Path orderFile() {
@@ -156,8 +224,14 @@ public record MemberFolder(Path journal) {
   public void prepare() throws IOException {
     emptyIfOrdered();
     boolean leavesDatabase = order().flatMap(RegroupOrder::database).isPresent();
-    if (!leavesDatabase && !Files.exists(journal.resolve(FileJournalStore.NAME))) {
+    if (!leavesDatabase && !Files.exists(journalFile())) {
       markReplicated();
+      if (Files.exists(checkpointFile()) && order().filter(RegroupOrder::fresh).isEmpty()) {
+        markDamaged(journalFile() + " is lost");
+      }
+    }
+    if (isDamaged()) {
+      Files.deleteIfExists(journalFile()); // It is set aside, and the disk may fail to read it.
     }
   }
 
@@ -176,15 +250,17 @@ public record MemberFolder(Path journal) {
     if (order.isEmpty()) {
       return;
     }
-    Path aside = FileTrees.createDirectory(newSetAsideDirectory());
+    Path aside = new SetAside(journal).newDirectory();
     Set<Path> staying = Set.of(journal.resolve(SET_ASIDE), journal.resolve(REPLICATED));
     for (String name : FileTrees.names(journal)) {
       if (!name.startsWith(NAME) && !staying.contains(journal.resolve(name))) {
         DurableFiles.move(journal.resolve(name), aside.resolve(name));
       }
     }
-    // An interrupted installation would bring the former data back.
-    FileTrees.delete(ratis());
+    // The log, or an interrupted installation, would bring the former data back.
+    if (Files.exists(ratis())) {
+      DurableFiles.move(ratis(), aside.resolve(NAME));
+    }
     for (String name : FileTrees.names(root())) {
       if (name.startsWith("copy")) {
         FileTrees.delete(root().resolve(name));
@@ -198,35 +274,26 @@ public record MemberFolder(Path journal) {
    * not write to it. The request history already reads it as an archive.
    */
   public void archiveUnusedJournal() throws IOException {
-    Path file = journal.resolve(FileJournalStore.NAME);
+    Path file = journalFile();
     if (Files.exists(file)) {
       String stem = ArchiveBatch.stem(Files.getLastModifiedTime(file).toInstant().getEpochSecond());
       DurableFiles.move(file, journal.resolve(stem + "Z-before-postgresql.journal"));
     }
   }
 
-  private Path newSetAsideDirectory() {
-    return journal.resolve(SET_ASIDE).resolve(TIME.format(Instant.now()));
-  }
-
-  /**
-   * Keeps hard links to the present journal and CA database before they are replaced, and returns
-   * their directory.
-   */
-  Path setAside() throws IOException {
-    Path aside = newSetAsideDirectory();
-    for (String name : List.of(FileJournalStore.NAME, ReplicatedCaStorage.FOLDER)) {
-      FileTrees.link(journal.resolve(name), aside.resolve(name));
+  /** Writes one of this directory's JSON files again, unless it has the content that it should. */
+  void mend(Path file, Object content) throws IOException {
+    byte[] json = Json.write(content);
+    if (!Arrays.equals(FileTrees.read(file).orElse(null), json)) {
+      new SetAside(journal).keepDamaged(file, file + " was damaged or lost");
+      DurableFiles.replace(file, json);
     }
-    return aside;
   }
 
   /** Reads a JSON file. Returns empty if it does not exist. */
   private static <T> Optional<T> read(Path file, Class<T> type) throws IOException {
     try {
-      return Optional.of(Json.read("member", Files.readAllBytes(file), type));
-    } catch (NoSuchFileException absent) {
-      return Optional.empty();
+      return FileTrees.read(file).map(json -> Json.read("member", json, type));
     } catch (EvidenceException e) {
       throw new IOException(file + " cannot be read: " + e.getMessage(), e);
     }

@@ -23,4 +23,9 @@ final class MemberIds {
     Matcher parts = ID.matcher(id);
     return parts.matches() ? parts.group(1) : "";
   }
+
+  /** Returns true if a text has the form of a group's id, which is a UUID. */
+  static boolean isGroup(String group) {
+    return group.matches("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+  }
 }

@@ -1,10 +1,11 @@
 package io.countersign.coordinator.internal.replication;
 
 import io.countersign.coordinator.internal.replication.MemberStatus.Stage;
-import io.countersign.protocol.internal.io.FreeSpace;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -24,19 +25,31 @@ import org.slf4j.LoggerFactory;
  * JOINING, VOTER, DAMAGED           Leave          OLD_REPLICA, or the stage before it joined
  * VOTER                             Abstain        DAMAGED, for as long as that step is decided
  * REGROUPING                        Resume         the stage that it had before the order
+ * JOINING, VOTER                    (suspend)      FULL or MENDING, with its id
+ * MENDING                           Mend           VOTER, once its journal is replaced
+ * FULL                              (has room)     the stage that it had before
  * </pre>
  *
  * One thread takes the steps, and any may read the result.
  */
 final class MemberLifecycle implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberLifecycle.class);
-  private static final long MIN_FREE_BYTES = 16L << 20;
+
+  /** The pause before a damaged log is opened again, since its disk may only have been failing. */
+  private static final Duration RETRY = Duration.ofSeconds(10);
+
+  /**
+   * The number of checks in a row that must fail before a running member's log counts as damaged.
+   */
+  private static final int LOG_CHECKS = 3;
 
   private final CoordinatorGroup.Setup setup;
   private final MemberFolder folder;
   private final CopySender sender;
   private final Executor threads;
   private final DatabaseImport databaseImport;
+  private final DiskHealth disk;
+  private final JournalMender mender;
 
   /** Present while this coordinator has an id that it can use. */
   private volatile Optional<RunningMember> running = Optional.empty();
@@ -46,13 +59,25 @@ final class MemberLifecycle implements AutoCloseable {
   /** The reason why this member must not vote, or an empty string. */
   private volatile String damage = "";
 
+  /** The damage in the log of the running member, or an empty string. */
+  private volatile String logDamage = "";
+
+  private MonotonicTime lastStart = MonotonicTime.now();
+
   /** The order to start a new group, until that group has most coordinators. */
   private volatile Optional<RegroupOrder> order = Optional.empty();
 
-  /** The id that the order makes this coordinator leave. */
-  private volatile Optional<MemberFolder.Identity> formerIdentity = Optional.empty();
+  /** The id that this coordinator has while it regroups, mends or lacks room. */
+  private volatile Optional<MemberFolder.Identity> idleIdentity = Optional.empty();
 
-  MemberLifecycle(CoordinatorGroup.Setup setup, CopySender sender, Executor threads) {
+  MemberLifecycle(
+      CoordinatorGroup.Setup setup,
+      CopySender sender,
+      DiskHealth disk,
+      JournalMender mender,
+      Executor threads) {
+    this.disk = disk;
+    this.mender = mender;
     this.setup = setup;
     this.folder = setup.folder();
     this.sender = sender;
@@ -80,17 +105,20 @@ final class MemberLifecycle implements AutoCloseable {
     long record = setup.ring().sequence();
     long clock = setup.clock().millis();
     String terms = order.map(RegroupOrder::terms).orElse("");
-    String problem = damage;
     Optional<RunningMember> current = running;
+    String problem = damage.isEmpty() && current.isPresent() ? logDamage : damage;
     if (current.isEmpty()) {
-      Optional<MemberFolder.Identity> leaving = formerIdentity;
+      Optional<MemberFolder.Identity> idle = idleIdentity;
       String obstacle = problem.isEmpty() ? databaseImport.problem() : problem;
+      if (stageWhileStopped == Stage.MENDING && !mender.problem().isEmpty()) {
+        obstacle += "; " + mender.problem();
+      }
       return MemberStatus.withoutServer(
               stageWhileStopped, record, clock, setup.apiPort(), heard, obstacle)
           .withOrder(
               terms,
-              leaving.map(MemberFolder.Identity::id).orElse(""),
-              leaving.map(MemberFolder.Identity::group).orElse(""));
+              idle.map(MemberFolder.Identity::id).orElse(""),
+              idle.map(MemberFolder.Identity::group).orElse(""));
     }
     RaftMember member = current.get().member();
     MemberStatus.Voters voters = member.voters();
@@ -115,25 +143,118 @@ final class MemberLifecycle implements AutoCloseable {
    * Restores the stage from the files on disk, and starts the Raft server if a usable id is stored.
    */
   void start() throws IOException {
+    lastStart = MonotonicTime.now();
     order = folder.order();
+    disk.refresh();
     try {
       Optional<MemberFolder.Identity> identity = folder.identity();
       if (order.isPresent()
           && !identity.map(MemberFolder.Identity::order).equals(order.map(RegroupOrder::serial))) {
-        formerIdentity = identity;
-        stageWhileStopped = Stage.REGROUPING;
+        standAside(Stage.REGROUPING, identity, "");
       } else if (identity.isPresent()) {
-        running = Optional.of(RunningMember.open(setup, identity.get(), sender, threads));
+        resume(identity.get());
       } else {
-        stageWhileStopped = stageWithoutId();
+        standAside(stageWithoutId(), Optional.empty(), "");
       }
     } catch (IOException e) {
-      if (FreeSpace.of(setup.replica().folder()) < MIN_FREE_BYTES) {
-        throw e; // A full disk damages nothing, so the id must stay.
+      disk.refresh();
+      if (disk.isFull()) {
+        standAside(Stage.FULL, Optional.empty(), ""); // A full disk damages nothing.
+        return;
       }
-      damage = "its Raft log or its journal cannot be used: " + Causes.of(e);
-      stageWhileStopped = Stage.DAMAGED;
-      LOG.warn("this coordinator waits for a leader, to join again: {}", damage);
+      String found = "its Raft log cannot be used: " + Causes.of(e);
+      if (stageWhileStopped != Stage.DAMAGED) {
+        LOG.warn("this coordinator waits for a leader, to join again: {}", found);
+      }
+      standAside(Stage.DAMAGED, Optional.empty(), found);
+    }
+  }
+
+  /**
+   * Starts the Raft server under a stored id, unless the disk is full or the journal is damaged.
+   */
+  private void resume(MemberFolder.Identity identity) throws IOException {
+    if (!MemberIds.coordinatorOf(identity.id()).equals(setup.name())
+        || !MemberIds.isGroup(identity.group())) {
+      throw new IOException(folder.identityFile() + " has no id of this coordinator");
+    }
+    if (disk.isFull()) {
+      standAside(Stage.FULL, Optional.of(identity), "");
+      return;
+    }
+    Optional<MemberFolder.Checkpoint> checkpoint = folder.checkpoint();
+    if (checkpoint.isEmpty()) {
+      folder.clearDamage(); // It copies the leader's journal anyway.
+    } else if (setup.replica().journal().length() < checkpoint.get().journalBytes()) {
+      folder.markDamaged(folder.journalFile() + " is shorter than this coordinator left it");
+    }
+    if (folder.isDamaged()) {
+      standAside(Stage.MENDING, Optional.of(identity), folder.damage());
+    } else {
+      open(identity);
+    }
+  }
+
+  private void open(MemberFolder.Identity identity) throws IOException {
+    RunningMember started = RunningMember.open(setup, identity, sender, threads);
+    damage = "";
+    logDamage = "";
+    running = Optional.of(started);
+  }
+
+  /** Sets what this coordinator reports while it runs no Raft server. */
+  private void standAside(Stage stage, Optional<MemberFolder.Identity> identity, String problem) {
+    idleIdentity = identity;
+    damage = problem;
+    stageWhileStopped = stage;
+  }
+
+  /** Returns true if the running member must stop voting, because of its disk or its journal. */
+  boolean mustSuspend() {
+    return running
+        .filter(it -> disk.isFull() || (it.member().hasCheckpoint() && folder.isDamaged()))
+        .isPresent();
+  }
+
+  /** Stops the Raft server, and keeps the id. */
+  void suspend() throws IOException {
+    LOG.warn(
+        "this coordinator stops voting until {}",
+        disk.isFull() ? "its disk has room" : "it has mended its journal");
+    standAside(
+        disk.isFull() ? Stage.FULL : Stage.MENDING, running.map(it -> it.member().identity()), "");
+    stopServer();
+    start();
+  }
+
+  /** Writes the running member's small files again where they are damaged. */
+  synchronized void mendFiles() throws IOException {
+    if (running.isPresent()) {
+      running.get().member().mendFiles(folder);
+    }
+  }
+
+  /**
+   * Reads the running member's log. If it is damaged, the member takes a new id once the others
+   * work without it. Until then it votes, because Ratis still knows in memory how far the log goes.
+   */
+  void checkLog(Pace pace) throws IOException {
+    Optional<RunningMember> checked = running;
+    String found = "";
+    for (int check = 0; check < LOG_CHECKS && checked.isPresent(); check++) {
+      try {
+        checked.get().member().checkLog(pace);
+        found = "";
+        break;
+      } catch (InterruptedIOException stopping) {
+        throw stopping;
+      } catch (IOException e) {
+        found = "its Raft log is damaged: " + Causes.of(e);
+        pace.afterReading(Scrubber.STEP_BYTES); // Lets Ratis finish what it is doing.
+      }
+    }
+    synchronized (this) {
+      logDamage = checked.equals(running) ? found : "";
     }
   }
 
@@ -147,11 +268,24 @@ final class MemberLifecycle implements AutoCloseable {
 
   /** Takes the step that {@link Membership#next} decides on. */
   void advance(Membership membership) throws IOException {
+    if (disk.isFull()) {
+      return;
+    }
+    Stage stage = membership.own().stage();
+    if (running.isEmpty()
+        && (stage == Stage.FULL || (stage == Stage.DAMAGED && lastStart.isOlderThan(RETRY)))) {
+      start();
+      return;
+    }
     Optional<RaftMember> member = running.map(RunningMember::member);
-    Membership.Step step =
-        membership.next(
-            member.map(RaftMember::stored).orElse(-1L),
-            member.filter(RaftMember::isAdmitted).isEmpty());
+    Optional<MemberFolder.Checkpoint> mending =
+        stage == Stage.MENDING ? folder.checkpoint() : Optional.empty();
+    long stored =
+        member
+            .map(RaftMember::stored)
+            .or(() -> mending.map(MemberFolder.Checkpoint::index))
+            .orElse(-1L);
+    Membership.Step step = membership.next(stored, member.filter(RaftMember::isAdmitted).isEmpty());
     if (step instanceof Membership.Found) {
       foundGroup();
     } else if (step instanceof Membership.Join join) {
@@ -159,7 +293,14 @@ final class MemberLifecycle implements AutoCloseable {
       takeNewId(join.group(), /* founder= */ false);
     } else if (step instanceof Membership.Leave leave) {
       LOG.warn("this coordinator joins the group again, as a new member: {}", leave.why());
+      if (stage == Stage.DAMAGED) {
+        var _ = new SetAside(folder.journal()).note(leave.why());
+      }
       giveUpId();
+    } else if (step instanceof Membership.Mend mend) {
+      if (mending.isEmpty() || mender.attempt(mend.sources(), mending.get())) {
+        start();
+      }
     } else if (step instanceof Membership.Abstain abstain) {
       damage = abstain.why();
     } else if (step instanceof Membership.Resume) {
@@ -169,7 +310,7 @@ final class MemberLifecycle implements AutoCloseable {
     } else if (member.isPresent()) {
       damage = "";
       member.get().admit();
-      if (membership.own().stage() == Stage.VOTER && membership.hasMajority()) {
+      if (stage == Stage.VOTER && membership.hasMajority()) {
         dropOrder();
       }
     }
@@ -188,7 +329,7 @@ final class MemberLifecycle implements AutoCloseable {
       }
     } else if (order.filter(it -> !it.fresh()).isPresent()) {
       synchronized (setup.archiver()) {
-        Path aside = folder.setAside();
+        Path aside = new SetAside(folder.journal()).keepReplica();
         int ended = setup.closer().closeAll();
         LOG.warn(
             "the new group ends {} open requests; the former journal is kept in {}", ended, aside);
@@ -200,17 +341,15 @@ final class MemberLifecycle implements AutoCloseable {
 
   /** Stores a new member id, and starts the Raft server under it. */
   private void takeNewId(String group, boolean founder) throws IOException {
-    formerIdentity = Optional.empty();
-    MemberFolder.Identity identity = folder.create(setup.name(), group, founder);
-    running = Optional.of(RunningMember.open(setup, identity, sender, threads));
+    idleIdentity = Optional.empty();
+    open(folder.create(setup.name(), group, founder));
   }
 
-  /** Stops the Raft server, and deletes the member id and the Raft log. */
+  /** Stops the Raft server, and sets the member id and the Raft log aside. */
   private void giveUpId() throws IOException {
-    stageWhileStopped = stageWithoutId();
+    standAside(stageWithoutId(), Optional.empty(), "");
     close();
-    damage = "";
-    folder.delete();
+    folder.giveUpId();
   }
 
   private void dropOrder() throws IOException {
@@ -218,12 +357,18 @@ final class MemberLifecycle implements AutoCloseable {
       folder.dropOrder(order.get());
     }
     order = Optional.empty();
-    formerIdentity = Optional.empty();
+    idleIdentity = Optional.empty();
   }
 
-  /** Stops Ratis. The id stays on the disk. */
+  /** Stops Ratis and any copy. The id stays on the disk. */
   @Override
   public void close() throws IOException {
+    try (mender) {
+      stopServer();
+    }
+  }
+
+  private synchronized void stopServer() throws IOException {
     Optional<RunningMember> stopping = running;
     running = Optional.empty();
     if (stopping.isPresent()) {

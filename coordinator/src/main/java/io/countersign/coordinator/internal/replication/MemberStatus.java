@@ -1,10 +1,13 @@
 package io.countersign.coordinator.internal.replication;
 
+import io.countersign.coordinator.internal.assessment.facts.DiskReport;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.internal.form.MayLack;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The status that a coordinator sends to the other coordinators every second, from which they
@@ -20,7 +23,9 @@ import java.util.Map;
  * @param order the text ({@link RegroupOrder#terms}) of its operator's order to start a new group,
  *     or empty
  * @param restore the id of its last restore from a backup, or empty
+ * @param disk release 0.8.0 sends none
  */
+@MayLack("disk")
 public record MemberStatus(
     Stage stage,
     String id,
@@ -35,8 +40,13 @@ public record MemberStatus(
     Map<String, Long> heard,
     String problem,
     String order,
-    String restore) {
-  /** Creates the status of a coordinator that was never restored. */
+    String restore,
+    DiskReport disk) {
+  public MemberStatus {
+    disk = Objects.requireNonNullElse(disk, DiskReport.NONE);
+  }
+
+  /** Creates the status of a coordinator that was never restored, and whose disk is sound. */
   public MemberStatus(
       Stage stage,
       String id,
@@ -52,8 +62,21 @@ public record MemberStatus(
       String problem,
       String order) {
     this(
-        stage, id, group, duty, term, committed, voters, record, clock, apiPort, heard, problem,
-        order, "");
+        stage,
+        id,
+        group,
+        duty,
+        term,
+        committed,
+        voters,
+        record,
+        clock,
+        apiPort,
+        heard,
+        problem,
+        order,
+        "",
+        DiskReport.NONE);
   }
 
   /** How far a coordinator has come on its way into the group. */
@@ -72,7 +95,11 @@ public record MemberStatus(
     JOINING,
     /** It votes. */
     VOTER,
-    /** It has an id, but its log or its journal cannot be used. */
+    /** It keeps its id, and casts no vote until it has replaced its damaged journal. */
+    MENDING,
+    /** It keeps its id, and casts no vote until its disk has room. */
+    FULL,
+    /** It has an id, but its log cannot be used, so it must take a new one. */
     DAMAGED;
 
     boolean lacksId() {
@@ -124,7 +151,10 @@ public record MemberStatus(
         "");
   }
 
-  /** Returns this status with an order, and with the id and group that it is to leave. */
+  /**
+   * Returns this status with an order, and with the id and group that it has without running a
+   * server.
+   */
   MemberStatus withOrder(String terms, String formerId, String formerGroup) {
     return new MemberStatus(
         stage,
@@ -142,11 +172,11 @@ public record MemberStatus(
         terms);
   }
 
-  /** Returns this status with the id of a restore. */
-  public MemberStatus restored(String restoreId) {
+  /** Returns this status with the id of a restore, and the state of the disk. */
+  MemberStatus with(String restoreId, DiskReport report) {
     return new MemberStatus(
         stage, id, group, duty, term, committed, voters, record, clock, apiPort, heard, problem,
-        order, restoreId);
+        order, restoreId, report);
   }
 
   /**
@@ -165,7 +195,7 @@ public record MemberStatus(
     boolean validMember =
         !status.id.isEmpty()
             && MemberIds.coordinatorOf(status.id).equals(coordinator)
-            && status.group.matches("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+            && MemberIds.isGroup(status.group);
     if (!(validNonMember || validMember)
         || status.heard.containsValue(null)
         || status.voters.ids.contains(null)) {

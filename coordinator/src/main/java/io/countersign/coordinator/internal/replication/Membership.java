@@ -45,6 +45,9 @@ record Membership(
   /** It drops the order to start a new group, because its former group works. */
   record Resume() implements Step {}
 
+  /** It replaces its damaged journal by that of one of these voters, the best of which is first. */
+  record Mend(List<String> sources) implements Step {}
+
   /** It keeps its id, but must not vote yet. */
   record Abstain(String why) implements Step {}
 
@@ -55,12 +58,16 @@ record Membership(
    * Returns this coordinator's next step. Without an id it joins a leader, or founds the first
    * group. With one, it leaves only if that id cannot be used safely, and the others work.
    *
-   * @param stored the index of the last entry on this coordinator's disk
+   * @param stored the index of the last entry on this coordinator's disk, or of its checkpoint
+   *     while it mends
    * @param starting true until it takes part under its stored id
    */
   Step next(long stored, boolean starting) {
     if (own.stage() == Stage.REGROUPING) {
       return nextWhileRegrouping();
+    }
+    if (own.stage() == Stage.MENDING) {
+      return nextWhileMending(stored);
     }
     if (own.stage().lacksId()) {
       return leader()
@@ -112,6 +119,21 @@ record Membership(
     boolean formerGroupWorks =
         !ownOrder.fresh() && leader().filter(this::leadsMajorityWithoutUs).isPresent();
     return formerGroupWorks ? new Resume() : new GoOn();
+  }
+
+  /** Copies from the leader if there is one, since a leader can write to every journal anyway. */
+  private Step nextWhileMending(long checkpoint) {
+    if (leader().filter(this::isInOtherGroup).filter(this::leadsMajorityWithoutUs).isPresent()) {
+      return new Leave("most coordinators are in another group");
+    }
+    return new Mend(
+        peers.entrySet().stream()
+            .filter(
+                peer -> peer.getValue().stage() == Stage.VOTER && !isInOtherGroup(peer.getValue()))
+            .filter(peer -> peer.getValue().committed() >= checkpoint)
+            .sorted(Comparator.comparing(peer -> !peer.getValue().duty().leads()))
+            .map(Map.Entry::getKey)
+            .toList());
   }
 
   private boolean hasSameOrder(MemberStatus peer) {
@@ -238,13 +260,32 @@ record Membership(
   }
 
   /**
-   * Returns the id of the voter to hand over to: of those that are ready to serve, the one with the
-   * most committed entries.
+   * Returns true if this coordinator should leave serving to another voter that is ready, because
+   * its own log is damaged, or only the other has room for new requests.
+   */
+  boolean hasBetterLeader() {
+    return own.stage() == Stage.DAMAGED
+        ? successor().isPresent()
+        : !hasRoom(own) && readyVoters().anyMatch(Membership::hasRoom);
+  }
+
+  private static boolean hasRoom(MemberStatus member) {
+    return member.disk().lowRoom().isEmpty();
+  }
+
+  private Stream<MemberStatus> readyVoters() {
+    return peers.values().stream()
+        .filter(peer -> peer.stage() == Stage.VOTER && peer.duty() == Duty.READY)
+        .filter(peer -> own.voters().ids().contains(peer.id()));
+  }
+
+  /**
+   * Returns the id of the voter to hand over to: of those that are ready to serve, one that has
+   * room, and then the one with the most committed entries.
    */
   Optional<String> successor() {
-    return peers.values().stream()
-        .filter(peer -> peer.duty() == Duty.READY && own.voters().ids().contains(peer.id()))
-        .max(Comparator.comparingLong(MemberStatus::committed))
+    return readyVoters()
+        .max(Comparator.comparing(Membership::hasRoom).thenComparingLong(MemberStatus::committed))
         .map(MemberStatus::id);
   }
 }

@@ -41,6 +41,13 @@ record OutageReasons(Membership view) {
           "it has no database, unlike %s: give all coordinators the same database, or none"
               .formatted(onDatabase));
     }
+    if (allStatuses().anyMatch(status -> status.stage() == Stage.FULL)) {
+      return Optional.of(
+          "too many coordinators have a full disk: free some space where 'countersign status' says");
+    }
+    if (voting > 0 && allStatuses().anyMatch(status -> status.stage() == Stage.MENDING)) {
+      return Optional.of("a coordinator is mending its damaged journal");
+    }
     String silent = namesOfOthers(Optional::isEmpty);
     if (!silent.isEmpty()) {
       return Optional.of(

@@ -1,7 +1,10 @@
 package io.countersign.coordinator.internal.replication;
 
 import io.countersign.coordinator.journal.internal.JournalFrames;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
+import java.io.IOException;
 import java.util.Locale;
 
 /** The calls between coordinators. Each is a POST of bytes to the API port. */
@@ -18,6 +21,8 @@ public enum PeerCall {
   TAKE_OVER,
   /** Fetches one page of a replica. */
   COPY,
+  /** Fetches one page of a value of the CA database, or of an archive. */
+  FILE,
   /** Fetches a configuration record by its number. */
   RECORD,
   /** Asks whether the member has an archive of certificates. */
@@ -37,8 +42,18 @@ public enum PeerCall {
   public int maxAnswerBytes() {
     return switch (this) {
       case COPY -> JournalFrames.MAX_BYTES;
+      case FILE -> 1 + PeerFiles.PAGE_BYTES;
       case RECORD -> Jws.MAX_CHARS;
       default -> 64 * 1024;
     };
+  }
+
+  /** Reads the JSON of a call. A later release may add fields. */
+  static <T> T read(byte[] json, Class<T> type) throws IOException {
+    try {
+      return Json.readIgnoringUnknown("call", json, type);
+    } catch (EvidenceException e) {
+      throw new IOException("the call cannot be read: " + e.getMessage(), e);
+    }
   }
 }

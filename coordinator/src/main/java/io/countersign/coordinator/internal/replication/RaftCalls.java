@@ -53,7 +53,7 @@ final class RaftCalls {
     RequestVoteRequestProto request = RequestVoteRequestProto.parseFrom(bytes);
     requireCallerAndRecipient(caller, request.getServerRequest());
     RequestVoteReplyProto reply = member.server().requestVote(request);
-    member.syncDirectory();
+    member.sync();
     return reply.toByteArray();
   }
 
@@ -70,12 +70,14 @@ final class RaftCalls {
     // Ratis would remember each id that these name.
     AppendEntriesRequestProto checked = request.toBuilder().clearCommitInfos().build();
     if (request.getEntriesCount() == 0) {
-      return member.server().appendEntries(checked).toByteArray();
+      AppendEntriesReplyProto reply = member.server().appendEntries(checked);
+      member.keepVote();
+      return reply.toByteArray();
     }
     synchronized (appendLock) {
       new LargeBatchCheck(member, replica).require(request.getEntriesList());
       AppendEntriesReplyProto reply = member.server().appendEntries(checked);
-      member.syncDirectory();
+      member.sync();
       return reply.toByteArray();
     }
   }
@@ -101,7 +103,7 @@ final class RaftCalls {
       }
       boolean lacksEntry = entry.getIndex() > member.committed();
       if (lacksEntry && request.getLeaderTerm() >= member.term()) {
-        copies.require(new CopyReceiver.Offer(caller, entry));
+        copies.require(new CopyReceiver.Offer(caller, entry, /* journalOnly= */ false));
       }
       InstallSnapshotRequestProto.Builder checked = request.toBuilder().setSnapshotChunk(chunk);
       // Ratis takes a call's voters even if it refuses the call, or knows later ones.
@@ -112,7 +114,7 @@ final class RaftCalls {
         checked.clearLastRaftConfigurationLogEntryProto();
       }
       InstallSnapshotReplyProto reply = member.server().installSnapshot(checked.build());
-      member.syncDirectory();
+      member.sync();
       return reply.toByteArray();
     }
   }

@@ -32,6 +32,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.LifeCycle;
 
 /**
@@ -44,10 +45,14 @@ final class RaftMember implements AutoCloseable {
   private final RaftGroupId group;
   private final Path logDirectory;
   private final ReplicaStateMachine machine;
+  private final KeptVotes votes;
   private final ClientId client = ClientId.randomId();
   private final AtomicLong callIds = new AtomicLong();
   private final RaftServer server;
   private final RaftServer.Division division;
+
+  /** The last entry of the log when the server started. */
+  private final long storedAtStart;
 
   /** False until the other members had the chance to say that this one's disk was rolled back. */
   private volatile boolean admitted;
@@ -61,10 +66,12 @@ final class RaftMember implements AutoCloseable {
       MemberFolder folder,
       MemberFolder.Identity identity,
       ReplicaStateMachine machine,
+      KeptVotes votes,
       PeerLink link)
       throws IOException {
     this.identity = identity;
     this.machine = machine;
+    this.votes = votes;
     this.group = RaftGroupId.valueOf(UUID.fromString(identity.group()));
     this.logDirectory = logDirectory(folder, identity);
     boolean hasBegun = folder.checkpoint().isPresent();
@@ -88,6 +95,15 @@ final class RaftMember implements AutoCloseable {
     try {
       server.start();
       this.division = server.getDivision(group);
+      this.storedAtStart = stored();
+      if (hasBegun) {
+        new RaftLogCheck(machine.checkpoint().orElseThrow(), votes.committed())
+            .run(logDirectory, Pace.NONE);
+      } else if (voters().ids().size() > 1) {
+        throw new IOException(folder.checkpointFile() + " is lost");
+      }
+      keepVote();
+      votes.keepCommitted(committed());
       for (Path created = logDirectory;
           !created.equals(folder.ratis());
           created = created.resolveSibling("")) {
@@ -106,6 +122,10 @@ final class RaftMember implements AutoCloseable {
 
   private static List<RaftPeer> peers(List<String> ids) {
     return ids.stream().map(id -> RaftPeer.newBuilder().setId(id).build()).toList();
+  }
+
+  MemberFolder.Identity identity() {
+    return identity;
   }
 
   String id() {
@@ -143,12 +163,53 @@ final class RaftMember implements AutoCloseable {
   /** Runs before this member asks for votes, so that its vote for itself is durable. */
   private void beforeVoting() throws IOException {
     requireAdmitted();
-    syncDirectory();
+    sync();
   }
 
-  /** Makes the names of new segments and votes durable. Ratis syncs only the files' content. */
-  void syncDirectory() throws IOException {
+  /** Makes the vote and the names of new segments durable. Ratis syncs only the files' content. */
+  void sync() throws IOException {
+    keepVote();
     DurableFiles.syncDirectory(logDirectory);
+  }
+
+  /**
+   * Makes the present term and vote durable. Ratis goes on in a term that it has failed to store.
+   */
+  void keepVote() throws IOException {
+    RaftStorageMetadata stored = division.getRaftStorage().getMetadataFile().getMetadata();
+    votes.keepVote(new KeptVotes.Vote(stored.getTerm(), stored.getVotedFor().toString()));
+    votes.keepVote(new KeptVotes.Vote(term(), ""));
+  }
+
+  /** Writes the member's small files again where they are damaged, and notes how far its log is. */
+  void mendFiles(MemberFolder folder) throws IOException {
+    folder.mend(folder.identityFile(), identity);
+    machine.mendCheckpoint();
+    // Ratis holds this lock while it stores a vote.
+    synchronized (division) {
+      votes.mend();
+    }
+    long committed = committed();
+    sync();
+    votes.keepCommitted(committed);
+  }
+
+  /** Throws if the log on the disk is damaged, or if Ratis changes its segments meanwhile. */
+  void checkLog(Pace pace) throws IOException {
+    Optional<MemberFolder.Checkpoint> checkpoint = machine.checkpoint();
+    if (checkpoint.isPresent() && !isInstallingCopy()) {
+      new RaftLogCheck(checkpoint.get(), committed()).run(logDirectory, pace);
+    }
+  }
+
+  /** Returns true once it has repeated every write that a crash may have interrupted. */
+  boolean isCaughtUp() {
+    return hasCheckpoint() && !isInstallingCopy() && applied() >= storedAtStart;
+  }
+
+  /** Returns the index of the last entry that its replica has. */
+  long applied() {
+    return machine.getLastAppliedTermIndex().getIndex();
   }
 
   /** Returns false for a member that has just joined, until it has copied the leader's replica. */
@@ -233,7 +294,7 @@ final class RaftMember implements AutoCloseable {
     if (!reply.getMessage().getContent().equals(ReplicaStateMachine.APPLIED.getContent())) {
       throw new IOException("the journal has changed since it began to serve");
     }
-    syncDirectory();
+    sync();
   }
 
   /** Starts to change the voters. A new one first copies the replica and catches up. */

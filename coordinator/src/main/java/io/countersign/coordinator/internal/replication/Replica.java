@@ -57,8 +57,7 @@ public record Replica(
         requireNames(put.folder(), put.name());
       } else if (change instanceof Change.Remove remove) {
         requireNames(remove.folder(), remove.name());
-      } else if (change instanceof Change.ArchivePart part
-          && !ARCHIVE.matcher(part.path()).matches()) {
+      } else if (change instanceof Change.ArchivePart part && !isArchive(part.path())) {
         throw new IOException("a file that is no archive");
       }
     }
@@ -104,6 +103,16 @@ public record Replica(
     }
   }
 
+  /** Returns true if one of these changes follows events that the journal lacks. */
+  boolean lacksEventsBefore(List<Change> changes) throws IOException {
+    for (Change change : changes) {
+      if (change instanceof Change.Append append && journal.leavesGap(append.frame())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns true if no coordinator has stored anything here. */
   boolean isEmpty() throws IOException {
     return journal.isEmpty() && valueFolders().isEmpty() && archivesIn(folder).isEmpty();
@@ -116,6 +125,11 @@ public record Replica(
         .toList();
   }
 
+  /** Returns true for the relative path of an archive of requests or of certificates. */
+  static boolean isArchive(String path) {
+    return ARCHIVE.matcher(path).matches();
+  }
+
   /** Returns the relative paths of the archives of requests and of certificates. */
   static List<String> archivesIn(Path journal) throws IOException {
     List<String> paths = new ArrayList<>(FileTrees.names(journal));
@@ -125,6 +139,6 @@ public record Replica(
         paths.add(String.join("/", ReplicatedCaStorage.ARCHIVE_FOLDER, key, file));
       }
     }
-    return paths.stream().filter(ARCHIVE.asMatchPredicate()).toList();
+    return paths.stream().filter(Replica::isArchive).toList();
   }
 }

@@ -2,11 +2,13 @@ package io.countersign.coordinator.internal.replication;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
@@ -39,6 +41,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
   private final Replica replica;
   private final MemberFolder folder;
   private final CopyReceiver copies;
+  private final KeptVotes votes;
   private final BooleanSupplier isBeingCopied;
 
   /** The pieces that have been applied so far of a batch that spans several entries. */
@@ -50,11 +53,19 @@ final class ReplicaStateMachine extends BaseStateMachine {
   /** True while old requests are leaving the journal. */
   private boolean mayShrink;
 
-  private volatile @Nullable SnapshotInfo snapshot;
+  private volatile MemberFolder.@Nullable Checkpoint checkpoint;
   private volatile @Nullable Throwable failure;
 
   /** True from the acceptance of a copy until it has replaced the replica. */
   private volatile boolean paused;
+
+  private enum Outcome {
+    APPLIED,
+    /** The piece, or one of its frames, is stale or was applied before. */
+    SKIPPED,
+    /** A frame follows events that the journal lacks. */
+    GAP
+  }
 
   /**
    * Creates the state machine.
@@ -62,10 +73,15 @@ final class ReplicaStateMachine extends BaseStateMachine {
    * @param isBeingCopied true while another member copies this one's replica
    */
   ReplicaStateMachine(
-      Replica replica, MemberFolder folder, CopyReceiver copies, BooleanSupplier isBeingCopied) {
+      Replica replica,
+      MemberFolder folder,
+      CopyReceiver copies,
+      KeptVotes votes,
+      BooleanSupplier isBeingCopied) {
     this.replica = replica;
     this.folder = folder;
     this.copies = copies;
+    this.votes = votes;
     this.isBeingCopied = isBeingCopied;
   }
 
@@ -76,7 +92,11 @@ final class ReplicaStateMachine extends BaseStateMachine {
 
   /** Returns false for a member that has just joined, until it has copied the leader's replica. */
   boolean hasCheckpoint() {
-    return snapshot != null;
+    return checkpoint != null;
+  }
+
+  Optional<MemberFolder.Checkpoint> checkpoint() {
+    return Optional.ofNullable(checkpoint);
   }
 
   @Override
@@ -92,15 +112,15 @@ final class ReplicaStateMachine extends BaseStateMachine {
     if (stored.isEmpty()) {
       return;
     }
-    copies.install(stored.get().index());
-    if (replica.journal().length() < stored.get().journalBytes()) {
-      throw new IOException("the journal is shorter than this member left it");
+    if (Files.isDirectory(folder.acceptedCopy(stored.get().index()))) {
+      votes.keepCommitted(stored.get().index());
+      copies.install(stored.get().index());
     }
     synchronized (this) {
       unfinished = ByteString.EMPTY;
       resumable = TermIndex.valueOf(stored.get().term(), stored.get().index());
       setLastAppliedTermIndex(resumable);
-      snapshot = snapshotAt(resumable);
+      checkpoint = stored.get();
       paused = false;
     }
   }
@@ -124,20 +144,22 @@ final class ReplicaStateMachine extends BaseStateMachine {
     }
     LogEntryProto entry = transaction.getLogEntry();
     try {
-      boolean applied = apply(entry);
+      Outcome outcome = apply(entry);
       advance(entry.getTerm(), entry.getIndex());
-      return CompletableFuture.completedFuture(applied ? APPLIED : SKIPPED);
+      // A leader's own write is refused instead, and the others then mend from its journal.
+      if (outcome == Outcome.GAP && transaction.getClientRequest() == null) {
+        folder.markDamaged("the journal lacks events that come before entry " + entry.getIndex());
+        saveCheckpoint(/* compacting= */ false); // The copy must have this entry.
+      }
+      return CompletableFuture.completedFuture(outcome == Outcome.APPLIED ? APPLIED : SKIPPED);
     } catch (IOException e) {
       failure = e;
       throw new UncheckedIOException(e);
     }
   }
 
-  /**
-   * Applies an entry's piece of a batch. Returns false if the piece, or one of its frames, was
-   * skipped.
-   */
-  private boolean apply(LogEntryProto entry) throws IOException {
+  /** Applies an entry's piece of a batch. */
+  private Outcome apply(LogEntryProto entry) throws IOException {
     if (entry.getTerm() != getLastAppliedTermIndex().getTerm()) {
       unfinished = ByteString.EMPTY;
     }
@@ -145,19 +167,22 @@ final class ReplicaStateMachine extends BaseStateMachine {
     try {
       LogPiece piece = LogPiece.decode(entry.getStateMachineLogEntry().getLogData());
       if (piece.term() != entry.getTerm()) {
-        return false;
+        return Outcome.SKIPPED;
       }
       if (piece.offset() != 0 && piece.offset() != unfinished.size()) {
         // Every member skips it, because that depends only on the log.
         unfinished = ByteString.EMPTY;
-        return false;
+        return Outcome.SKIPPED;
       }
       Optional<ByteString> batch = piece.isWhole() ? Optional.of(piece.bytes()) : collect(piece);
       changes = batch.isPresent() ? replica.readLogged(batch.get().toByteArray()) : List.of();
     } catch (IOException e) {
       throw new UnreadableEntry(entry.getIndex(), e);
     }
-    return replica.apply(changes);
+    if (replica.apply(changes)) {
+      return Outcome.APPLIED;
+    }
+    return replica.lacksEventsBefore(changes) ? Outcome.GAP : Outcome.SKIPPED;
   }
 
   /** Adds a piece to the unfinished batch, and returns the batch if that was its last. */
@@ -190,6 +215,22 @@ final class ReplicaStateMachine extends BaseStateMachine {
     }
   }
 
+  /** Keeps the voters, because Ratis only logs a failure to store them. */
+  @Override
+  public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto voters) {
+    try {
+      votes.keepVoters(
+          LogEntryProto.newBuilder()
+              .setTerm(term)
+              .setIndex(index)
+              .setConfigurationEntry(voters)
+              .build());
+    } catch (IOException e) {
+      failure = e;
+      throw new UncheckedIOException(e);
+    }
+  }
+
   @Override
   public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
     failure = cause;
@@ -197,11 +238,12 @@ final class ReplicaStateMachine extends BaseStateMachine {
 
   /**
    * Saves a checkpoint, after which Ratis shortens its log. Declines while a member copies this
-   * replica, because that member would have to start over.
+   * replica, because that member would have to start over. Also declines if the journal is damaged,
+   * because another member may not have come as far yet.
    */
   @Override
   public long takeSnapshot() throws IOException {
-    return isBeingCopied.getAsBoolean() || paused || failure != null
+    return isBeingCopied.getAsBoolean() || paused || failure != null || folder.isDamaged()
         ? RaftLog.INVALID_LOG_INDEX
         : saveCheckpoint(/* compacting= */ false);
   }
@@ -217,9 +259,21 @@ final class ReplicaStateMachine extends BaseStateMachine {
     }
     mayShrink = mayShrink || compacting;
     long bytes = mayShrink ? 0 : replica.journal().length();
-    folder.save(new MemberFolder.Checkpoint(1, resumable.getTerm(), resumable.getIndex(), bytes));
-    snapshot = snapshotAt(resumable);
+    save(resumable, bytes);
     return resumable.getIndex();
+  }
+
+  private void save(TermIndex entry, long journalBytes) throws IOException {
+    var next = new MemberFolder.Checkpoint(1, entry.getTerm(), entry.getIndex(), journalBytes);
+    folder.save(next);
+    checkpoint = next;
+  }
+
+  /** Writes the checkpoint's file again if it is damaged. */
+  synchronized void mendCheckpoint() throws IOException {
+    if (checkpoint != null) {
+      folder.mend(folder.checkpointFile(), checkpoint);
+    }
   }
 
   /** Saves a checkpoint with the journal's new length, after old requests have left it. */
@@ -232,7 +286,9 @@ final class ReplicaStateMachine extends BaseStateMachine {
 
   @Override
   public @Nullable SnapshotInfo getLatestSnapshot() {
-    return snapshot;
+    return checkpoint()
+        .map(it -> snapshotAt(TermIndex.valueOf(it.term(), it.index())))
+        .orElse(null);
   }
 
   /** Accepts the copy that has arrived. Ratis calls this just before it drops its log. */
@@ -241,8 +297,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
     try {
       TermIndex entry = copies.accept(/* setAside= */ !hasCheckpoint());
       paused = true;
-      folder.save(new MemberFolder.Checkpoint(1, entry.getTerm(), entry.getIndex(), 0));
-      snapshot = snapshotAt(entry);
+      save(entry, 0);
     } catch (IOException e) {
       failure = e;
       throw new UncheckedIOException(e);

@@ -58,9 +58,11 @@ record RunningMember(
     Replica replica = setup.replica();
     CopyReceiver copies =
         new CopyReceiver(replica, setup.folder(), setup.archiver(), setup.link(), threads);
+    KeptVotes votes =
+        new KeptVotes(setup.folder(), RaftMember.logDirectory(setup.folder(), identity));
     ReplicaStateMachine machine =
-        new ReplicaStateMachine(replica, setup.folder(), copies, sender::isBusy);
-    RaftMember member = new RaftMember(setup.folder(), identity, machine, setup.link());
+        new ReplicaStateMachine(replica, setup.folder(), copies, votes, sender::isBusy);
+    RaftMember member = new RaftMember(setup.folder(), identity, machine, votes, setup.link());
     Predicate<String> wasCoordinator =
         name -> setup.ring().party(name).filter(it -> it.role() == Role.COORDINATOR).isPresent();
     return new RunningMember(

@@ -12,6 +12,9 @@ import java.nio.file.StandardOpenOption;
  * zeros it sees that the entry is cut short, and drops it. That entry was never acknowledged.
  */
 final class TornSegment {
+  /** The start of the name of the segment that Ratis writes to. */
+  static final String OPEN = "log_inprogress_";
+
   private TornSegment() {}
 
   /**
@@ -23,7 +26,7 @@ final class TornSegment {
   static boolean trim(Path logDirectory) throws IOException {
     boolean trimmed = false;
     for (String name : FileTrees.names(logDirectory)) {
-      if (name.startsWith("log_inprogress_")) {
+      if (name.startsWith(OPEN)) {
         Path segment = logDirectory.resolve(name);
         byte[] bytes = Files.readAllBytes(segment);
         int length = bytes.length;

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The coordinator's journal of events as a sequence of frames, which the replication copies to
@@ -41,6 +42,12 @@ public interface JournalFrames {
    * @return true if none was skipped
    */
   boolean appendNew(List<byte[]> frames) throws IOException;
+
+  /** Returns true if the journal has events of a frame's id, but not those just before it. */
+  boolean leavesGap(byte[] frame) throws IOException;
+
+  /** Sets who is told whenever a read finds the file damaged. It runs on the reading thread. */
+  void onDamage(Consumer<String> listener);
 
   /** Encodes an event as the frame that continues a persistence id. */
   byte[] nextFrame(String persistenceId, int serializerId, String manifest, byte[] event)

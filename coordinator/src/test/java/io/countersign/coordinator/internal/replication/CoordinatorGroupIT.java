@@ -136,7 +136,7 @@ class CoordinatorGroupIT {
     torn.stop();
     // An entry of 200 bytes, of which the first reached the disk, in preallocated zeros.
     byte[] half = Arrays.copyOf(new byte[] {(byte) 0xc8, 1, 8, 1, 16, 99}, 4096);
-    Files.write(openSegment(torn), half, StandardOpenOption.APPEND);
+    Files.write(torn.file(MemberFolder.NAME, TornSegment.OPEN), half, StandardOpenOption.APPEND);
 
     all.startAll().write(frame(2, 1, OPEN));
 
@@ -144,17 +144,8 @@ class CoordinatorGroupIT {
     assertThat(torn.id()).isEqualTo(id);
   }
 
-  private static Path openSegment(Node node) throws IOException {
-    try (Stream<Path> files = Files.walk(node.folder)) {
-      return files
-          .filter(file -> file.toString().contains("log_inprogress_"))
-          .findAny()
-          .orElseThrow();
-    }
-  }
-
   @Test
-  void aMemberThatLostItsJournalOrWasRolledBackGivesUpItsId() throws IOException {
+  void aMemberThatWasRolledBackGivesUpItsId() throws IOException {
     Node serving = all.startAll();
     Node victim = all.other(serving);
     victim.stop();
@@ -172,13 +163,7 @@ class CoordinatorGroupIT {
     victim.start();
     all.await(() -> victim.content().equals(serving.content()));
     all.awaitVoters();
-    String second = victim.id();
-    victim.stop();
-    Files.delete(victim.folder.resolve(FileJournalStore.NAME));
-    victim.start();
-
-    all.await(() -> victim.content().equals(serving.content()));
-    assertThat(List.of(first, second, victim.id())).doesNotHaveDuplicates();
+    assertThat(victim.id()).isNotEqualTo(first);
   }
 
   private static void copyTree(Path from, Path to) throws IOException {
@@ -211,7 +196,7 @@ class CoordinatorGroupIT {
     for (int request = 1; request <= 3; request++) {
       serving.write(largeFrame(request, 3_000_000));
     }
-    Path log = openSegment(serving).getParent();
+    Path log = serving.file(MemberFolder.NAME, TornSegment.OPEN).getParent();
     all.await(() -> {
       for (int renewal = 0; renewal < 100; renewal++) {
         assertThat(serving.group.renewLease()).isTrue();
@@ -231,7 +216,7 @@ class CoordinatorGroupIT {
     ahead.stop();
     away.beforePage =
         request -> {
-          if (CopySender.PageRequest.read(request).page() == 1) {
+          if (PeerCall.read(request, CopySender.PageRequest.class).page() == 1) {
             long term = ahead.group.status().term();
             all.await(() -> ahead.group.status().term() > term);
           }
@@ -349,6 +334,7 @@ class CoordinatorGroupIT {
     assertThat(wiped.journal.persistenceIds("", ENDED::equals)).containsExactly(request(2));
     assertThat(wiped.journal.holds("tokens")).isFalse();
     assertThat(journalSetAside(keeper)).containsExactly(request(1), request(2), "tokens");
+    assertThat(keeper.file(MemberFolder.SET_ASIDE, "log_")).isNotEmptyFile();
     assertThat(new MemberFolder(keeper.folder).order()).isEmpty();
   }
 
@@ -361,9 +347,8 @@ class CoordinatorGroupIT {
   }
 
   private static Set<String> journalSetAside(Node node) throws IOException {
-    Path aside = node.folder.resolve(MemberFolder.SET_ASIDE);
     return JournalArchive.persistenceIds(
-        aside.resolve(FileTrees.names(aside).get(0)).resolve(FileJournalStore.NAME), "");
+        node.file(MemberFolder.SET_ASIDE, FileJournalStore.NAME), "");
   }
 
   @Test

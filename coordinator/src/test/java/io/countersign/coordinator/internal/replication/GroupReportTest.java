@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport;
 import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport.Member;
+import io.countersign.coordinator.internal.assessment.facts.DiskReport;
 import io.countersign.coordinator.internal.replication.MemberStatus.Duty;
 import io.countersign.coordinator.internal.replication.MemberStatus.Stage;
 import java.util.List;
@@ -44,7 +45,8 @@ class GroupReportTest {
 
   @Test
   void aStandbysRestoreIsPassedOn() {
-    MemberStatus restored = status(Stage.VOTER, "b", Duty.READY, 5000).restored("0123");
+    MemberStatus restored =
+        status(Stage.VOTER, "b", Duty.READY, 5000).with("0123", DiskReport.NONE);
 
     assertThat(report(LEADER, restored).members())
         .map(Member::restore)

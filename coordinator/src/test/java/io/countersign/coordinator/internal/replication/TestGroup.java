@@ -8,6 +8,7 @@ import io.countersign.coordinator.internal.ca.ReplicatedCaStorage;
 import io.countersign.coordinator.internal.event.EventSerializer;
 import io.countersign.coordinator.internal.replication.MemberStatus.Stage;
 import io.countersign.coordinator.internal.retention.EmbeddedArchiver;
+import io.countersign.coordinator.journal.JournalDamaged;
 import io.countersign.coordinator.journal.JournalFile;
 import io.countersign.coordinator.journal.internal.JournalFrames;
 import io.countersign.coordinator.journal.internal.OfflineActorSystem;
@@ -19,6 +20,7 @@ import io.countersign.protocol.wire.RecordTaker;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -32,6 +34,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** Three coordinators' groups in one process, with real files and Ratis, and calls in memory. */
 final class TestGroup implements AutoCloseable {
@@ -48,6 +51,9 @@ final class TestGroup implements AutoCloseable {
       (login, target) -> {
         throw new IOException("there is none");
       };
+
+  /** The interval of the members' checks of their files. */
+  Duration scrubInterval = Duration.ofSeconds(1);
 
   /** A condition that the test waits for. */
   interface Condition {
@@ -71,6 +77,7 @@ final class TestGroup implements AutoCloseable {
     final Map<Long, String> records = new ConcurrentHashMap<>();
     volatile Duration skew = Duration.ZERO;
     volatile boolean cut;
+    volatile long freeBytes = Long.MAX_VALUE;
 
     /** Changes the snapshots that it offers. */
     volatile Tampering tamper = request -> request;
@@ -95,7 +102,12 @@ final class TestGroup implements AutoCloseable {
         new MemberFolder(folder).prepare();
       }
       installed = true;
-      journal = JournalFile.open(folder, Clock.systemUTC());
+      try {
+        journal = JournalFile.open(folder, Clock.systemUTC());
+      } catch (JournalDamaged e) {
+        assertThat(new MemberFolder(folder).setDamagedJournalAside(name, e.damage())).isTrue();
+        journal = JournalFile.open(folder, Clock.systemUTC());
+      }
       replica = replica(folder, journal);
       archiver = new EmbeddedArchiver(journal);
     }
@@ -104,6 +116,12 @@ final class TestGroup implements AutoCloseable {
       if (journal == null) {
         open();
       }
+      if (Files.notExists(recordFile(0).getParent())) {
+        Files.createDirectory(recordFile(0).getParent());
+        Files.writeString(recordFile(0), RING.text());
+      }
+      SpareRecords spares = new SpareRecords(folder, this::recordFile, RING.pin());
+      spares.restore();
       RecordTaker.Keeper files =
           new RecordTaker.Keeper() {
             @Override
@@ -123,12 +141,30 @@ final class TestGroup implements AutoCloseable {
                   1,
                   ring,
                   files,
+                  spares,
                   replica,
                   archiver,
                   new OpenRequestCloser(journal, ACTORS.get(), Clock.systemUTC()),
                   formerDatabase,
                   this,
-                  () -> Instant.now().plus(skew)));
+                  () -> Instant.now().plus(skew)),
+              path -> freeBytes,
+              scrubInterval);
+    }
+
+    Path recordFile(long number) {
+      return folder.resolveSibling(name + "-records").resolve(number + ".jws");
+    }
+
+    /** Returns the first file below a directory of its folder whose name starts so. */
+    Path file(String directory, String start) throws IOException {
+      try (Stream<Path> files = Files.walk(folder.resolve(directory))) {
+        return files
+            .filter(file -> file.getFileName().toString().startsWith(start))
+            .sorted()
+            .findFirst()
+            .orElseThrow();
+      }
     }
 
     void stop() throws IOException {

@@ -333,7 +333,7 @@ final class CoordinatorPart implements NodePart {
   }
 
   /** Forwards incoming envelopes, and stops the node with the cause if a child actor fails. */
-  private static Behavior<SealedEnvelope> mailbox(Consumer<SealedEnvelope> party) {
+  private Behavior<SealedEnvelope> mailbox(Consumer<SealedEnvelope> party) {
     return Behaviors.receive(SealedEnvelope.class)
         .onAnyMessage(envelope -> {
           party.accept(envelope);
@@ -342,6 +342,10 @@ final class CoordinatorPart implements NodePart {
         .onSignal(
             ChildFailed.class,
             failed -> {
+              if (storage instanceof GroupStorage && Failures.isCorruptJournal(failed.getCause())) {
+                throw new NodeStopException(
+                    NodeExit.STANDBY, "this coordinator restarts to mend its journal", null);
+              }
               if (failed.getCause() instanceof NodeStopException stop) {
                 throw stop;
               }

@@ -6,6 +6,7 @@ import io.countersign.coordinator.CoordinatorHalted;
 import io.countersign.coordinator.journal.JournalDamaged;
 import io.countersign.coordinator.shared.NotOurDatabase;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Maps failures to the node's exit codes. */
 public final class Failures {
@@ -14,6 +15,14 @@ public final class Failures {
   /** Returns the exit code for the first recognised exception in the cause chain. */
   public static NodeExit exitOf(Throwable failure) {
     return CommonFailures.exitOf(failure, Failures::ofOtherRoles);
+  }
+
+  /** Returns true if a failure comes from a journal that another coordinator's could replace. */
+  static boolean isCorruptJournal(@Nullable Throwable failure) {
+    return failure != null
+        && (failure instanceof JournalDamaged damaged
+            ? damaged.isCorrupt()
+            : isCorruptJournal(failure.getCause()));
   }
 
   private static Optional<NodeExit> ofOtherRoles(Throwable cause) {

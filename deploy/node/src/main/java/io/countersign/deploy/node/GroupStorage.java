@@ -12,10 +12,13 @@ import io.countersign.coordinator.internal.replication.CoordinatorGroup;
 import io.countersign.coordinator.internal.replication.FormerDatabase;
 import io.countersign.coordinator.internal.replication.GroupWatch;
 import io.countersign.coordinator.internal.replication.KnownEvents;
+import io.countersign.coordinator.internal.replication.MemberFolder;
 import io.countersign.coordinator.internal.replication.OpenRequestCloser;
 import io.countersign.coordinator.internal.replication.Replica;
+import io.countersign.coordinator.internal.replication.SpareRecords;
 import io.countersign.coordinator.internal.retention.EmbeddedArchiver;
 import io.countersign.coordinator.journal.JournalFile;
+import io.countersign.coordinator.journal.JournalSetup;
 import io.countersign.coordinator.journal.SyncedJournal;
 import io.countersign.coordinator.journal.internal.CaStorageSettings;
 import io.countersign.coordinator.shared.Database;
@@ -23,7 +26,11 @@ import io.countersign.coordinator.shared.Lease;
 import io.countersign.coordinator.shared.SharedJournal;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.RecordFolder;
 import io.countersign.deploy.tls.TlsException;
+import io.countersign.device.internal.guard.GuardMessage.Opened;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,6 +67,30 @@ final class GroupStorage implements CoordinatorStorage {
     this.clock = clock;
   }
 
+  /**
+   * Mends a coordinator's damaged configuration records from its spares, before they are loaded.
+   */
+  static void restoreRecords(NodeConfig node) {
+    if (node.part() instanceof NodeConfig.CoordinatorPart coordinator) {
+      RecordFolder records = RecordFolder.beside(node.recordFile());
+      try {
+        new SpareRecords(coordinator.journal(), records::file, node.recordPin()).restore();
+      } catch (IOException e) {
+        // Loading them names a record that is damaged.
+        LOG.warn(
+            "the configuration records cannot be compared with their spares: {}", Causes.of(e));
+      }
+    }
+  }
+
+  /** Returns what a node does with a corrupt journal: only one of several can copy another's. */
+  static JournalSetup.Disposal disposal(NodeConfig node, Ring ring) {
+    return damage ->
+        node.part() instanceof NodeConfig.CoordinatorPart coordinator
+            && ring.inForce(Role.COORDINATOR).size() > 1
+            && new MemberFolder(coordinator.journal()).setDamagedJournalAside(node.node(), damage);
+  }
+
   @Override
   public Config settings() {
     return OwnStorage.EMBEDDED.withValue(
@@ -80,6 +111,7 @@ final class GroupStorage implements CoordinatorStorage {
                 config.api().port(),
                 keys.ring(),
                 keys.records(),
+                new SpareRecords(config.journal(), keys.records()::file, keys.ring().genesis()),
                 new Replica(
                     config.journal(), journal.frames(), ca.files(), new KnownEvents(system)),
                 (EmbeddedArchiver) directory.archiver(),
@@ -93,7 +125,8 @@ final class GroupStorage implements CoordinatorStorage {
     // Akka runs these in reverse order, so the group ends before the journal is closed.
     system.classicSystem().registerOnTermination(this::close);
     SyncedJournal.get(system).replicateThrough(group.journalWriter());
-    ca.replicateThrough(group.caWriter());
+    ca.replicateThrough(group.caWriter(), group.caReader());
+    directory.refuseWhile(group::lackOfRoom);
     return new Opened(
         directory,
         group.records(),

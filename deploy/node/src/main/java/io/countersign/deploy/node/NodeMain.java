@@ -60,6 +60,7 @@ public final class NodeMain {
     try {
       NodeConfig config = NodeConfigReader.read(conf);
       NodeRun.prepare(config.common(), SecretPaths.of(config));
+      GroupStorage.restoreRecords(config);
       try (NodeKeys keys = NodeKeys.open(config, clock)) {
         return new NodeMain(conf, Moves.settle(conf, config, keys.ring()), clock, parts).run(keys);
       }
@@ -86,7 +87,8 @@ public final class NodeMain {
     }
     return run.withActors(
         () -> part(keys),
-        ActorSystemSetup.create(new JournalSetup(parts::journal)),
+        ActorSystemSetup.create(
+            new JournalSetup(parts::journal, GroupStorage.disposal(config, keys.ring()))),
         Failures::exitOf);
   }
 

@@ -6,6 +6,7 @@ import io.countersign.admin.internal.backup.Ticket;
 import io.countersign.coordinator.internal.assessment.SiteModel.Node;
 import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport;
 import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport.Member;
+import io.countersign.coordinator.internal.assessment.facts.DiskReport;
 import io.countersign.protocol.evidence.Role;
 import java.util.HashSet;
 import java.util.List;
@@ -81,8 +82,14 @@ final class GroupModel {
         CoordinatorReport.GROUP,
         /* forming= */ false,
         members().stream()
-            .map(
-                one -> new Member(one.name, state(one), isVoting(one) ? 1 : -1, "", restoreOf(one)))
+            .map(one ->
+                new Member(
+                    one.name,
+                    state(one),
+                    isVoting(one) ? 1 : -1,
+                    "",
+                    restoreOf(one),
+                    DiskReport.NONE))
             .toList());
   }
 

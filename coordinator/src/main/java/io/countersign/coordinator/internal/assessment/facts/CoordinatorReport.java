@@ -3,8 +3,10 @@ package io.countersign.coordinator.internal.assessment.facts;
 import io.countersign.coordinator.internal.assessment.Sign;
 import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.assessment.Wording;
+import io.countersign.protocol.evidence.internal.form.MayLack;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -29,7 +31,7 @@ public record CoordinatorReport(
     List<Member> members,
     Map<String, List<String>> settings) {
   public static final String PATH = "/v1/coordinators";
-  public static final int VERSION = 1;
+  public static final int VERSION = 2;
 
   /** The journal of a ring's only coordinator. */
   public static final String JOURNAL = "journal";
@@ -41,6 +43,8 @@ public record CoordinatorReport(
 
   public static final CoordinatorReport NONE = withoutGroup("", "");
 
+  private static final String NO_VOTE = "has no vote";
+
   /**
    * One coordinator, as the reporter sees it.
    *
@@ -48,8 +52,11 @@ public record CoordinatorReport(
    * @param committed the index of the last entry that it knows to be committed, or -1
    * @param detail why it is silent, or cannot take part; may be empty
    * @param restore the id of its last restore from a backup, which a record must list; may be empty
+   * @param disk release 0.8.0 reports none
    */
-  public record Member(String name, String state, long committed, String detail, String restore) {
+  @MayLack("disk")
+  public record Member(
+      String name, String state, long committed, String detail, String restore, DiskReport disk) {
     public static final String SERVING = "serving";
 
     /** It votes, has the journal, and would take over. */
@@ -64,14 +71,24 @@ public record CoordinatorReport(
     /** It has no vote, and gets one by itself while the group has a leader. */
     public static final String JOINING = "joining";
 
+    /** It has no vote until it has replaced its damaged journal by another voter's. */
+    public static final String MENDING = "mending";
+
+    /** It has no vote until its disk has room. */
+    public static final String FULL = "full";
+
     public static final String SILENT = "silent";
 
     /** It has a database and the reporter has none, or the other way round. */
     public static final String OTHER_STORE = "other-store";
 
-    /** Creates a member of which no restore is known. */
+    public Member {
+      disk = Objects.requireNonNullElse(disk, DiskReport.NONE);
+    }
+
+    /** Creates a member whose disk is sound, and of which no restore is known. */
     public Member(String name, String state, long committed, String detail) {
-      this(name, state, committed, detail, "");
+      this(name, state, committed, detail, "", DiskReport.NONE);
     }
 
     public boolean is(String wanted) {
@@ -79,7 +96,12 @@ public record CoordinatorReport(
     }
 
     public boolean votes() {
-      return !is(SILENT) && !is(JOINING);
+      return !is(SILENT) && !is(JOINING) && !isSuspended();
+    }
+
+    /** Returns true if it has kept its place in the group, and will vote again without a leader. */
+    public boolean isSuspended() {
+      return is(MENDING) || is(FULL);
     }
 
     public boolean couldServe() {
@@ -137,8 +159,11 @@ public record CoordinatorReport(
     }
     return switch (seenByCaller) {
       case Sign.DOWN -> new Sign(name, Sign.UNHEARD, 0, "runs, but does not answer this machine");
-      case Sign.UNASKED -> new Sign(name, Sign.UP, 0, "");
-      default -> callersView.orElseThrow();
+      case Sign.UNASKED -> new Sign(name, Sign.UP, 0, member.votes() ? "" : NO_VOTE);
+      default ->
+          member.votes() || member.is(Member.OTHER_STORE)
+              ? callersView.orElseThrow()
+              : new Sign(name, Sign.UP, 0, NO_VOTE);
     };
   }
 }

@@ -31,7 +31,7 @@ public record CoordinatorFindings(
     TokensAndBackups tokensAndBackups, CoordinatorReport report, List<PartyState> parties) {
   private static final String GROUP_SUBJECT = "coordinators";
   private static final String NEW_GROUP = "docs/setup/coordinators.md#start-a-new-group";
-  private static final Step WAIT = Step.byHand("wait a minute, and ask again").in(Stage.REPAIR);
+  static final Step WAIT = Step.byHand("wait a minute, and ask again").in(Stage.REPAIR);
 
   private static final Step BRING_BACK =
       Step.byHand(
@@ -64,15 +64,20 @@ public record CoordinatorFindings(
     return found;
   }
 
-  /** Returns a finding for each coordinator that answers, but could not serve. */
+  /**
+   * Returns a finding for each coordinator that answers, but could not serve, and those of its
+   * disk.
+   */
   private List<Finding> ofMembers(boolean isAnyServing) {
     List<Finding> found = new ArrayList<>();
     for (Member member : report.members()) {
       if (!member.couldServe()
           && !member.is(Member.SILENT)
+          && !member.isSuspended()
           && (isAnyServing || !awaitsGroup(member))) {
         found.add(of(member));
       }
+      found.addAll(new DiskFindings(member).all());
     }
     return found;
   }
@@ -195,7 +200,7 @@ public record CoordinatorFindings(
                 .at(name)));
   }
 
-  private static Step repair(Member member, String action) {
+  static Step repair(Member member, String action) {
     return Step.byHand(action).at(member.name()).in(Stage.REPAIR);
   }
 
@@ -237,14 +242,18 @@ public record CoordinatorFindings(
     if (party.is(Sign.UNKNOWN)) {
       return "was not asked";
     }
-    boolean votes = report.member(party.name()).filter(one -> one.is(Member.JOINING)).isEmpty();
-    return (votes ? "answers" : "answers, but has no vote") + Wording.aside(party.detail());
+    boolean lacksVote =
+        report
+            .member(party.name())
+            .filter(one -> one.is(Member.JOINING) || one.isSuspended())
+            .isPresent();
+    return lacksVote ? "answers, but has no vote" : "answers" + Wording.aside(party.detail());
   }
 
   /** Returns the steps that remain once each coordinator's own cure is done. */
   private List<Step> cureOfGroup() {
     List<String> silent = report.names(one -> one.is(Member.SILENT));
-    if (!report.isGroup() || report.forming() || hasMajority()) {
+    if (!report.isGroup() || report.forming() || hasMajority() || regainsMajority()) {
       return parties.stream().anyMatch(one -> one.is(Sign.DOWN)) ? List.of() : List.of(WAIT);
     }
     if (2 * silent.size() >= report.members().size()) {
@@ -256,6 +265,13 @@ public record CoordinatorFindings(
         .toList();
   }
 
+  /** Returns true if most coordinators still have their ids, and one of them a sound journal. */
+  private boolean regainsMajority() {
+    List<String> withId = report.names(one -> one.votes() || one.isSuspended());
+    return 2 * withId.size() > report.members().size()
+        && withId.size() > report.names(one -> one.is(Member.MENDING)).size();
+  }
+
   /** Returns the steps that start a new group from the newest journal that is left. */
   private List<Step> regroup() {
     // After a restart, a voter may not know yet what is committed.
@@ -265,6 +281,11 @@ public record CoordinatorFindings(
             .max(Comparator.comparing(Member::votes).thenComparingLong(Member::committed))
             .map(Member::name);
     List<Step> steps = new ArrayList<>();
+    if (newest.isEmpty() && !report.names(one -> one.is(Member.MENDING)).isEmpty()) {
+      steps.add(
+          Step.byHand(
+              "if every journal is damaged, first restore the coordinator with the newest backup, as docs/operate/recovery.md#restore says"));
+    }
     steps.add(
         Step.byHand(
             "read %s; if an intruder had a coordinator's host, add --fresh to each 'node regroup'%s"

@@ -76,6 +76,12 @@ public record Regrouping(RingHome here, String name) {
           "--from: '%s' is no coordinator of the ring: name one of %s"
               .formatted(Name.printable(source), String.join(", ", coordinators)));
     }
+    if (source.equals(name) && !fresh && folder.isDamaged()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "--from: the journal of %s is damaged: name another coordinator, or first restore this one from a backup"
+              .formatted(name));
+    }
     boolean copiesDatabase = database.isPresent() && !fresh;
     if (!copiesDatabase && !here.listener().confirm(List.of(losses(source, fresh)))) {
       throw new AdminException(Reason.LOCAL, RingUpdater.NOT_CONFIRMED);

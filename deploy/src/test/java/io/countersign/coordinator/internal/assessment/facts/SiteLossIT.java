@@ -96,6 +96,8 @@ class SiteLossIT {
   @CsvSource({
     "silent, coordinator-down",
     "joining, coordinator-joining",
+    "mending, coordinator-mending",
+    "full, coordinator-disk-full",
     "behind, coordinator-lagging",
     "unready, coordinator-unready",
     "other-store, coordinator-store-differs",
@@ -111,6 +113,31 @@ class SiteLossIT {
         .map(Step::line)
         .noneMatch(one -> one.matches(".*(interim|--database-url).*"));
     assertThat(protection(facts).lacking()).containsExactlyInAnyOrder("fra", "ams");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "9 MiB free, '', '', coordinator-disk-full, false",
+    "'', ca/key/crl, '', coordinator-damaged, false",
+    "'', '', ca/key/crl was lost, coordinator-mended, true"
+  })
+  void aVotersDiskIsReported(
+      String room, String unmended, String last, String cause, boolean good) {
+    Member par = new Member(PAR, Member.READY, 7, "", "", new DiskReport(room, unmended, last));
+    List<Member> members = List.of(member(FRA, "serving"), member(AMS, "ready"), par);
+    Assessment found =
+        Assessment.of(
+            facts(
+                three,
+                new CoordinatorReport(
+                    CoordinatorReport.VERSION,
+                    FRA,
+                    CoordinatorReport.GROUP,
+                    /* forming= */ false,
+                    members)));
+
+    assertThat(causes(found)).containsExactly(cause);
+    assertThat(found.isGood()).isEqualTo(good);
   }
 
   @Test

@@ -1,0 +1,82 @@
+package io.countersign.coordinator.internal.assessment.findings;
+
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.coordinator.internal.assessment.FindingCause;
+import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.coordinator.internal.assessment.Wording;
+import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport.Member;
+import io.countersign.coordinator.internal.assessment.facts.DiskReport;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Reports for {@code status} what one of several coordinators says of its disk: too little room,
+ * damage that it is mending or cannot mend, and damage that it has mended.
+ */
+record DiskFindings(Member member) {
+  List<Finding> all() {
+    DiskReport disk = member.disk();
+    List<Finding> found = new ArrayList<>();
+    if (member.is(Member.FULL) || !disk.lowRoom().isEmpty()) {
+      found.add(lacksRoom());
+    }
+    if (member.is(Member.MENDING)) {
+      found.add(mending());
+    } else if (member.votes() && !disk.lastDamage().isEmpty()) {
+      found.add(mended());
+    }
+    if (!disk.unmended().isEmpty()) {
+      found.add(unmended());
+    }
+    return found;
+  }
+
+  private Finding lacksRoom() {
+    String effect =
+        member.is(Member.FULL)
+            ? "has a full disk, so it has no vote"
+            : "has too little room, so it takes no new requests";
+    return finding(
+        FindingCause.COORDINATOR_DISK_FULL,
+        State.NEEDS_STEP,
+        effect + Wording.aside(member.disk().lowRoom()),
+        repair(
+            "free some space on that disk, such as journal/set-aside or old archives; it then goes on by itself"));
+  }
+
+  private Finding mending() {
+    return finding(
+        FindingCause.COORDINATOR_MENDING,
+        State.NEEDS_STEP,
+        "has a damaged journal, and no vote until it has copied another's, which it does by itself"
+            + Wording.aside(member.detail()),
+        CoordinatorFindings.WAIT);
+  }
+
+  private Finding mended() {
+    return finding(
+        FindingCause.COORDINATOR_MENDED,
+        State.ADVICE,
+        "has mended damage on its disk" + Wording.aside(member.disk().lastDamage()),
+        repair(
+            "check or replace that disk, since it may fail again; then delete journal/set-aside in the coordinator's directory"));
+  }
+
+  private Finding unmended() {
+    return finding(
+        FindingCause.COORDINATOR_DAMAGED,
+        State.NEEDS_STEP,
+        "has found no good copy of its damaged " + member.disk().unmended(),
+        repair(
+            "start the other coordinators; if none has a good copy, take that file from a backup, or move it away if it is an archive"));
+  }
+
+  private Finding finding(FindingCause cause, State state, String text, Step cure) {
+    return Finding.of(cause, "coordinator " + member.name(), state, text, cure);
+  }
+
+  private Step repair(String action) {
+    return CoordinatorFindings.repair(member, action);
+  }
+}

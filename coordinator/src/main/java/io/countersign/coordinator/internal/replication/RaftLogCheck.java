@@ -1,0 +1,102 @@
+package io.countersign.coordinator.internal.replication;
+
+import io.countersign.protocol.internal.text.Causes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.raftlog.segmented.LogSegment;
+import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
+import org.apache.ratis.util.SizeInBytes;
+
+/**
+ * Reads a member's Raft log from the disk, and checks that it continues the checkpoint and has
+ * every entry that the member has confirmed. Ratis notices a damaged segment only when it needs it,
+ * and a lost last segment or a wrong checkpoint never. A member that has forgotten entries must not
+ * vote. Each object checks once.
+ */
+final class RaftLogCheck {
+  private static final SizeInBytes MAX_ENTRY = SizeInBytes.valueOf("1MB");
+
+  private final MemberFolder.Checkpoint checkpoint;
+  private final long confirmed;
+
+  /** The last index up to which the checkpoint and the entries so far leave no gap. */
+  private long reached;
+
+  /** True once the log has shown the checkpoint's entry, or the one after it. */
+  private boolean continuesCheckpoint;
+
+  /**
+   * Creates the check.
+   *
+   * @param confirmed an index that the log has reached, or -1 if none is known
+   */
+  RaftLogCheck(MemberFolder.Checkpoint checkpoint, long confirmed) {
+    this.checkpoint = checkpoint;
+    this.confirmed = confirmed;
+    this.reached = checkpoint.index();
+  }
+
+  /**
+   * Throws if the log is damaged. While the member runs, it also throws if Ratis renames or purges
+   * a segment meanwhile, so one failure is no proof then.
+   */
+  void run(Path logDirectory, Pace pace) throws IOException {
+    List<LogSegmentPath> segments =
+        FileTrees.names(logDirectory).stream()
+            .map(name -> LogSegmentPath.matchLogSegment(logDirectory.resolve(name)))
+            .filter(Objects::nonNull)
+            .sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
+            .toList();
+    long bytes = 0;
+    for (LogSegmentPath segment : segments) {
+      bytes += Files.size(segment.getPath());
+      read(segment);
+    }
+    if (reached < confirmed) {
+      throw new IOException("it lacks entry %d, which it had confirmed".formatted(reached + 1));
+    }
+    // After a copy of the leader's replica, the log is empty until the next entry comes.
+    boolean isNew = confirmed == checkpoint.index() || confirmed < 0;
+    if (!continuesCheckpoint && !isNew) {
+      throw new IOException("it does not have the entry of its checkpoint, " + checkpoint.index());
+    }
+    pace.afterReading(bytes);
+  }
+
+  private void read(LogSegmentPath segment) throws IOException {
+    String name = String.valueOf(segment.getPath().getFileName());
+    try {
+      LogSegment.readSegmentFile(
+          segment.getPath().toFile(),
+          segment.getStartEnd(),
+          MAX_ENTRY,
+          CorruptionPolicy.EXCEPTION,
+          null,
+          this::take);
+    } catch (IOException | IllegalStateException e) {
+      boolean mayBeWriting =
+          name.startsWith(TornSegment.OPEN) && continuesCheckpoint && reached >= confirmed;
+      if (!mayBeWriting) {
+        throw new IOException(name + " cannot be read: " + Causes.of(e));
+      }
+    }
+  }
+
+  private void take(LogEntryProto entry) {
+    if (entry.getIndex() == checkpoint.index()) {
+      if (entry.getTerm() != checkpoint.term()) {
+        throw new IllegalStateException("the checkpoint has another term than its entry");
+      }
+      continuesCheckpoint = true;
+    } else if (entry.getIndex() == reached + 1) {
+      reached++;
+      continuesCheckpoint = true;
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.countersign.coordinator.internal.replication;
+
+import io.countersign.protocol.internal.io.DaemonThreads;
+import io.countersign.protocol.internal.text.Causes;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads a coordinator's stored files again and again on a thread of its own, so that damage is
+ * found while the other coordinators still have good copies. It reads slowly, and rests the longer
+ * the more there was to read, so that signing does not notice it.
+ */
+final class Scrubber implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
+
+  /** The time between quick checks, and the least time between two passes over all files. */
+  static final Duration INTERVAL = Duration.ofSeconds(10);
+
+  /** A pass pauses after this many bytes, which limits it to 16 MiB a second. */
+  static final long STEP_BYTES = 1 << 20;
+
+  private static final Duration STEP_PAUSE = Duration.ofMillis(63);
+
+  /** The rest after a pass, for each of its steps. */
+  private static final Duration REST_PER_STEP = Duration.ofSeconds(1);
+
+  private final Duration interval;
+  private final List<Check> quick;
+  private final List<Check> thorough;
+  private final CountDownLatch closing = new CountDownLatch(1);
+  private final Thread thread = DaemonThreads.create("coordinator-scrubber", this::run);
+
+  private long passBytes;
+  private String lastFailure = "";
+
+  /** Reads some files, and mends or reports those that are damaged. */
+  @FunctionalInterface
+  interface Check {
+    void run(Pace pace) throws IOException;
+  }
+
+  /**
+   * Creates the scrubber.
+   *
+   * @param quick the checks whose cost does not grow with the data
+   * @param thorough the checks that make a pass
+   */
+  Scrubber(Duration interval, List<Check> quick, List<Check> thorough) {
+    this.interval = interval;
+    this.quick = quick;
+    this.thorough = thorough;
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  private void run() {
+    MonotonicTime passEnded = MonotonicTime.now();
+    try {
+      while (true) {
+        pause(interval);
+        runEach(quick, Pace.NONE);
+        if (passEnded.isOlderThan(REST_PER_STEP.multipliedBy(passBytes / STEP_BYTES))) {
+          passBytes = 0;
+          runEach(thorough, this::slowDown);
+          passEnded = MonotonicTime.now();
+        }
+      }
+    } catch (InterruptedIOException stopping) {
+      // The next start begins a new pass.
+    }
+  }
+
+  /** Runs the checks. One that fails is repeated in its next turn, and does not stop the others. */
+  private void runEach(List<Check> checks, Pace pace) throws InterruptedIOException {
+    for (Check check : checks) {
+      try {
+        check.run(pace);
+      } catch (IOException | RuntimeException e) {
+        pause(Duration.ZERO);
+        if (!Causes.of(e).equals(lastFailure)) {
+          lastFailure = Causes.of(e);
+          LOG.warn("this coordinator cannot check all of its files: {}", lastFailure);
+        }
+      }
+    }
+  }
+
+  private void slowDown(long bytes) throws InterruptedIOException {
+    long steps = (passBytes + bytes) / STEP_BYTES - passBytes / STEP_BYTES;
+    passBytes += bytes;
+    if (steps > 0) {
+      pause(STEP_PAUSE.multipliedBy(steps));
+    }
+  }
+
+  /** Waits, and throws if the scrubber is closed. */
+  private void pause(Duration time) throws InterruptedIOException {
+    try {
+      if (!closing.await(time.toMillis(), TimeUnit.MILLISECONDS)) {
+        return;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    throw new InterruptedIOException("this coordinator is stopping");
+  }
+
+  @Override
+  public void close() {
+    closing.countDown();
+    try {
+      thread.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
