@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The chaos drill with three coordinators that replicate their journal. Arguments are parts (default: all):
-#   faults         FAULTS=9 faults, among them each kind below. The judge must find nothing. FULL=1: 100 faults, two at once, and long outages
-#   NAME.patch     a bug of planted-replication. The drill injects the patch's '# Faults:', and the judge must print each '# Finding:'
+#   faults         FAULTS=13 faults, among them each kind below. The judge must find nothing. FULL=1: 100 faults, two at once, and long outages
+#   NAME.patch     a bug of planted-replication. The drill injects the patch's '# Faults:', two or its '# Count:', and the judge must print each '# Finding:'
 # Needs root, ip and nft: the nodes are in network namespaces. No disk image is mounted.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/lib.sh"
@@ -22,8 +22,8 @@ drill() {
 }
 
 faults() {
-  local kinds=kill,pause,one-way,journal-full,torn-write,wipe,old-journal,kill-all kind
-  local size=(--fault-count "${FAULTS:-9}" --minutes 20 --at-once 1 --lasting 5)
+  local kinds=kill,pause,one-way,journal-full,torn-write,wipe,old-journal,kill-all,changed-byte,lost-file,full-election,full-mending kind
+  local size=(--fault-count "${FAULTS:-13}" --minutes 20 --at-once 1 --lasting 5)
   [ "${FULL:-}" != 1 ] || size=(--fault-count "${FAULTS:-100}" --minutes 120)
   drill "$countersign" 0 --seed "$seed" --faults $kinds --documents 50 "${size[@]}"
   sed 's/^/   | /' "$work/said"
@@ -48,10 +48,11 @@ build_with() {
 
 # hunt PATCH. With this seed, the first kill or one-way cut hits the serving coordinator, and the cut drops its own calls.
 hunt() {
-  local finding
+  local finding count
+  count=$(sed -n 's/^# Count: //p' "$1")
   build_with "$1"
   drill "$work/build/deploy/bin/countersign" 6 --faults "$(sed -n 's/^# Faults: //p' "$1")" \
-    --seed 6 --fault-count 2 --documents 20 --minutes 20 --at-once 1 --lasting 8
+    --seed 6 --fault-count "${count:-2}" --documents 20 --minutes 20 --at-once 1 --lasting 8
   while read -r finding; do
     grep -q "^FOUND $finding" "$work/said" || fail "with ${1##*/} the judge does not find $finding: $(cat "$work/said")"
     say "${1##*/}: $(grep -m 1 "^FOUND $finding" "$work/said" | cut -c1-110)"

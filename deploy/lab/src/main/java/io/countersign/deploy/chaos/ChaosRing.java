@@ -1,10 +1,12 @@
 package io.countersign.deploy.chaos;
 
+import io.countersign.admin.internal.hosts.survey.CoordinatorSurvey;
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.config.ClientConfig;
@@ -128,7 +130,7 @@ final class ChaosRing implements Closeable {
     List<String> absent = new ArrayList<>();
     if (coordinators().size() > 1) {
       for (CoordinatorConnection line : api.connections().connections()) {
-        if (!isReady(line) || !isVoter(line.coordinator())) {
+        if (!isReady(line) || !saysItVotes(line) || !isVoter(line.coordinator())) {
           absent.add(line.coordinator());
         }
       }
@@ -144,6 +146,13 @@ final class ChaosRing implements Closeable {
       String why = String.valueOf(e.getMessage());
       return why.contains("answers for the ring") && !why.contains("not yet among");
     }
+  }
+
+  private static boolean saysItVotes(CoordinatorConnection line) throws InterruptedException {
+    return CoordinatorSurvey.reportOf(line)
+        .flatMap(report -> report.member(line.coordinator()))
+        .filter(CoordinatorReport.Member::votes)
+        .isPresent();
   }
 
   private boolean isVoter(String coordinator) {

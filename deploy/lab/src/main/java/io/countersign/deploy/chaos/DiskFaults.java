@@ -22,8 +22,10 @@ final class DiskFaults {
 
   private static final String SIZE = "96M";
 
-  /** One of several coordinators copies a journal only with 256 MiB to spare. */
-  private static final String REPLICA_SIZE = "384M";
+  /**
+   * One of several coordinators takes requests only with room for twice its journal, and 256 MiB.
+   */
+  private static final String REPLICA_SIZE = "640M";
 
   private static final int COPIES = 20;
   private static final long OLD_MILLIS = 6_000;

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Sets up a drill: a fresh ring, virtual hosts and disks for its nodes, and the faults that these
@@ -123,6 +124,7 @@ final class DrillEnvironment implements Closeable {
   private void replicas(RingFolder ring, FaultCatalog faults, NetworkFaults links)
       throws IOException, InterruptedException {
     ReplicaFaults replicas = new ReplicaFaults(ring, work);
+    DamageFaults damage = new DamageFaults(ring);
     List<ClientConfig.Coordinator> apis =
         NodeConfigReader.readClient(ring.clientConfig()).coordinators();
     Optional<String> alone =
@@ -130,16 +132,30 @@ final class DrillEnvironment implements Closeable {
     faults.add(
         alone,
         Map.of(
-            "torn-write", replicas::tear,
-            "wipe", replicas::wipe,
-            "old-journal", replicas::restore,
-            "kill-all", replicas::killAll));
+            "torn-write",
+            replicas::tear,
+            "wipe",
+            replicas::wipe,
+            "old-journal",
+            replicas::restore,
+            "kill-all",
+            replicas::killAll,
+            "changed-byte",
+            damage::change,
+            "lost-file",
+            damage::lose));
     Optional<String> notApart = alone.or(settings::shared);
     faults.add(notApart, Map.of("one-way", (node, random) -> links.oneWay(node, apis, random)));
     faults.add(
         hasImages ? notApart.or(() -> Optional.of("disk-full fills the whole disk")) : notApart,
-        Map.of("journal-full", replicas::full));
-    if (faults.has("journal-full")) {
+        Map.of(
+            "journal-full",
+            replicas::full,
+            "full-election",
+            replicas::fullElection,
+            "full-mending",
+            replicas::fullMending));
+    if (Stream.of("journal-full", "full-election", "full-mending").anyMatch(faults::has)) {
       replicas.mountJournals();
     }
   }

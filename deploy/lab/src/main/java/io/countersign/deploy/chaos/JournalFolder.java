@@ -26,6 +26,11 @@ record JournalFolder(Path path) {
     return path.resolve(MemberFolder.NAME);
   }
 
+  /** Returns the directory in which the coordinator keeps what it has found damaged. */
+  Path setAside() {
+    return path.resolve(MemberFolder.SET_ASIDE);
+  }
+
   /** Returns the files of Ratis whose names start so. */
   List<Path> raftFiles(String prefix) throws IOException {
     try (Stream<Path> files = Files.walk(raft())) {

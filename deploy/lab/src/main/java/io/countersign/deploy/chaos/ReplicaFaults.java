@@ -7,10 +7,14 @@ import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingFolder.NodeFolder;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The faults that a chaos drill injects into coordinators that replicate their journal: a full
@@ -20,6 +24,11 @@ import java.util.concurrent.TimeUnit;
 final class ReplicaFaults {
   /** The time after a backup in which the journal gets events that it will lose. */
   private static final long AGE_MILLIS = 3000;
+
+  /** An election begins within this time of the leader's death. */
+  private static final int ELECTION_MILLIS = 3000;
+
+  private static final Duration MENDING_BEGINS = Duration.ofSeconds(30);
 
   private final RingFolder ring;
   private final Path work;
@@ -32,13 +41,13 @@ final class ReplicaFaults {
 
   /**
    * Moves each journal onto a file system of its own, in memory, so that it can be filled. A
-   * coordinator copies a journal only with 256 MiB to spare.
+   * coordinator takes requests only with room for twice its journal, and 256 MiB.
    */
   void mountJournals() throws IOException, InterruptedException {
     for (NodeFolder node : ring.coordinators()) {
       String journal = JournalFolder.of(node).path().toString();
       Path copy = copyJournal(node.name());
-      SystemCommand.run("mount", "-t", "tmpfs", "-o", "size=384M,mode=700", "none", journal);
+      SystemCommand.run("mount", "-t", "tmpfs", "-o", "size=640M,mode=700", "none", journal);
       SystemCommand.run("cp", "-a", copy + "/.", journal);
     }
   }
@@ -47,6 +56,47 @@ final class ReplicaFaults {
   ActiveFault full(String node, Random random) throws IOException, InterruptedException {
     return new ActiveFault(
         List.of(node), "the journal's disk is full", DiskFaults.fill(journal(node).path()));
+  }
+
+  /**
+   * Kills the coordinator, and fills the disks of one other or of all while they elect its
+   * successor.
+   */
+  ActiveFault fullElection(String node, Random random) throws IOException, InterruptedException {
+    List<String> all = ring.coordinators().stream().map(NodeFolder::name).toList();
+    List<String> others = all.stream().filter(name -> !name.equals(node)).toList();
+    List<String> full =
+        random.nextBoolean() ? all : List.of(others.get(random.nextInt(others.size())));
+    NodeProcess process = stop(node);
+    TimeUnit.MILLISECONDS.sleep(random.nextInt(ELECTION_MILLIS));
+    List<Undo> fillers = new ArrayList<>();
+    for (String name : full) {
+      fillers.add(DiskFaults.fill(journal(name).path()));
+    }
+    process.release();
+    return new ActiveFault(
+        Stream.concat(Stream.of(node), full.stream()).distinct().toList(),
+        "kill -9, and full disks at " + String.join(", ", full),
+        () -> {
+          for (Undo filler : fillers) {
+            filler.run();
+          }
+        });
+  }
+
+  /** Damages the coordinator's journal, and fills its disk while it writes the journal anew. */
+  ActiveFault fullMending(String node, Random random) throws IOException, InterruptedException {
+    NodeProcess process = stop(node);
+    DamageFaults.changeByte(journal(node).path().resolve(FileJournalStore.NAME), random);
+    process.release();
+    long end = System.nanoTime() + MENDING_BEGINS.toNanos();
+    while (Files.notExists(journal(node).raft().resolve("copy")) && System.nanoTime() < end) {
+      TimeUnit.MILLISECONDS.sleep(2);
+    }
+    return new ActiveFault(
+        List.of(node),
+        "a damaged journal, and a full disk while it is mended",
+        DiskFaults.fill(journal(node).path()));
   }
 
   /** Kills the coordinator, and leaves half a write in its Raft log and in its journal. */

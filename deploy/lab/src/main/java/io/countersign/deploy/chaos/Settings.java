@@ -42,7 +42,17 @@ public record Settings(
 
   /** The fault kinds that need several coordinators. */
   static final List<String> OF_REPLICAS =
-      List.of("one-way", "journal-full", "torn-write", "wipe", "old-journal", "kill-all");
+      List.of(
+          "one-way",
+          "journal-full",
+          "torn-write",
+          "wipe",
+          "old-journal",
+          "kill-all",
+          "changed-byte",
+          "lost-file",
+          "full-election",
+          "full-mending");
 
   /** All fault kinds, in display order. */
   public static final List<String> KINDS =
