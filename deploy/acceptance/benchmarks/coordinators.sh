@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
 # A benchmark, outside CI: three coordinators that replicate their journal, against one. Needs root, ip, nft, curl and python3.
-# Arguments are rows (default: both):
+# Arguments are rows (default: all):
 #   batch      the time of a whole 'sign' of FILES=1000 files. After a warm-up, the rings take turns ROUNDS=3 times, and the medians count
 #   takeover   with STORED=100000 requests, the time from kill -9 or a freeze of the serving coordinator until one serves, and until a
 #              'sign' that began at that moment has ended. The one coordinator is started again at once
-# Each row also prints the coordinators' peak resident memory. A missed aim is no failure.
+#   mending    with as many requests, the share of the coordinators' CPU time that the reading of stored files takes during a batch, and the
+#              time until a standby is whole after kill -9, with a sound journal and with a damaged one
+# The first two rows also print the coordinators' peak resident memory. A missed aim is no failure.
 #
 # A ring is 2-of-3 with an RSA-2048 key, for which machines approve. Each node has a process with 256 MiB of heap and the quick compiler.
 # A site is a device, its approvers' node and, in the ring with three, a coordinator. The client is at the site that serves at first.
@@ -12,7 +14,7 @@
 [ -n "${OWN_NETWORK:-}" ] || OWN_NETWORK=1 exec unshare --net bash "$0" "$@"
 # shellcheck source=deploy/acceptance/scenarios/library.sh
 . "$(dirname "$0")/../scenarios/library.sh"
-[ $# -gt 0 ] || set -- batch takeover
+[ $# -gt 0 ] || set -- batch takeover mending
 mkdir "$work/step" "$work/pids" "$work/logs"
 cd "$work/step"
 
@@ -177,6 +179,37 @@ row_takeover() {
   done
   mapfile -t coordinators < <(printf '%s\n' "${coordinators[@]}" | grep -vx "$victim")
   report_memory
+  end_ring
+}
+
+# Prints the CPU seconds that the coordinators' scrubbers have used.
+scrubbing_time() {
+  local name
+  for name in "${coordinators[@]}"; do cat "/proc/$(pid "$name")"/task/*/stat 2>/dev/null; done | awk '$2 == "(coordinator-scr)" { sum += $14 + $15 } END { print sum / 100 }'
+}
+votes_again() { json "all(.findings[]; .subject != \"coordinator $1\" or .state == \"advice\")" cs status && is_whole; }
+# restart_standby [damaged]: prints the seconds until it is whole.
+restart_standby() {
+  local victim began
+  victim=$(printf '%s\n' "${coordinators[@]}" | grep -vx "$(serving)" | sed -n 1p)
+  [ $# = 0 ] || printf '\377\1' | dd of="$nodes/$victim/journal/events.journal" bs=1 seek=4000 conv=notrunc status=none
+  began=$EPOCHREALTIME
+  kill -KILL "$(pid "$victim")"
+  [ $# = 0 ] || eventually grep -q 'has mended its journal' "$work/logs/$size-$victim.log"
+  eventually votes_again "$victim"
+  since "$began"
+}
+row_mending() {
+  local before sound damaged
+  test_program coordinator.journal.FilledJournal "$work/stored" "${STORED:-100000}"
+  start_ring 3 "$work/stored"
+  batch warm-up 50
+  before=$(scrubbing_time)
+  batch scrubbed "${FILES:-1000}"
+  say "meanwhile the three scrubbers used $(awk "BEGIN { print $(scrubbing_time) - $before }") CPU seconds, and $(scrubbing_time) since their start"
+  sound=$(restart_standby)
+  damaged=$(restart_standby damaged)
+  say "with $(du -m "$work/stored" | cut -f1) MiB, a standby is whole after $damaged s if it must mend, against $sound s: $(ratio "$damaged" "$sound") times"
   end_ring
 }
 
