@@ -66,7 +66,7 @@ record ArchiveCheck(PeerFiles peers, DiskHealth disk) implements Scrubber.Check 
     Path journal = peers.journal();
     Path archive = journal.resolve(path);
     Path directory = new MemberFolder(journal).arrivingArchive();
-    // The name says how the file is checked.
+    // The copy keeps the archive's name, by which its format is known.
     Path copy = directory.resolve(String.valueOf(archive.getFileName()));
     try {
       for (String peer : peers.others().get()) {

@@ -37,7 +37,10 @@ import org.slf4j.LoggerFactory;
 final class CheckedValues implements CaStorage {
   private static final Logger LOG = LoggerFactory.getLogger(CheckedValues.class);
 
-  /** Each member deletes these values by itself, and checks them when it uses them. */
+  /**
+   * The folders without checksums. Members delete their files outside the log, and check each when
+   * they use it.
+   */
   private static final Set<String> UNCHECKED = Set.of(GroupRecords.FOLDER, GroupArchiving.PLANS);
 
   private static final int CHECKSUM_DIGITS = 32;

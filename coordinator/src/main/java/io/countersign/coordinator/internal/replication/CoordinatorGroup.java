@@ -136,7 +136,9 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
     this.scrubber =
         new Scrubber(
             scrubInterval,
-            List.of(ifMember(pace -> mender.checkLength()), pace -> lifecycle.mendFiles()),
+            List.of(
+                ifMember(pace -> mender.checkLength(this::markDamaged)),
+                pace -> lifecycle.mendFiles()),
             List.of(
                 ifMember(mender::checkFrames),
                 lifecycle::checkLog,
@@ -170,8 +172,15 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
     return group;
   }
 
-  /** Notes damage that a reader of the journal has met. The member then stops, and mends it. */
+  /**
+   * Notes damage that a reader of the journal has met. The member then stops, and mends it. A
+   * ring's only coordinator has no other journal, so it keeps this one and restarts.
+   */
   private void markDamaged(String damage) {
+    if (otherCoordinators().isEmpty()) {
+      failure = Optional.of(new IOException(damage));
+      return;
+    }
     try {
       setup.folder().markDamaged(damage);
     } catch (IOException e) {
@@ -316,11 +325,11 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
    */
   private byte[] copyPage(String caller, CopySender.PageRequest request) throws IOException {
     RaftMember member = member().orElseThrow(() -> new IOException("it is not in the group"));
-    Long journalUpTo = request.journalUpTo();
+    MemberFolder.Checkpoint journalUpTo = request.journalUpTo();
     if (member.isInstallingCopy() || setup.folder().isDamaged()) {
       throw new IOException("its own journal is being replaced");
     }
-    if (journalUpTo != null && member.applied() < journalUpTo) {
+    if (journalUpTo != null && !member.reaches(journalUpTo)) {
       throw new IOException("its journal has not come as far");
     }
     if (journalUpTo == null && request.page() == 0 && !member.isElected()) {

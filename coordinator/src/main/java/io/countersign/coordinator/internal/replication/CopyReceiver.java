@@ -98,13 +98,18 @@ final class CopyReceiver implements AutoCloseable {
     return problem;
   }
 
+  /** Returns true for a while after a copy has failed. */
+  boolean isPausing() {
+    return !problem.isEmpty() && !lastFailure.isOlderThan(RETRY);
+  }
+
   /**
    * Returns once the offered copy has arrived. The first call starts to fetch it.
    *
    * @throws IOException if it has not arrived yet
    */
   void require(Offer offer) throws IOException {
-    if (!problem.isEmpty() && !lastFailure.isOlderThan(RETRY)) {
+    if (isPausing()) {
       throw new IOException(problem);
     }
     FutureTask<Boolean> task = start(offer);
@@ -187,7 +192,11 @@ final class CopyReceiver implements AutoCloseable {
 
   /** Fetches one page, and retries a failed call. */
   private byte[] page(Offer offer, int number, List<String> archives) throws IOException {
-    Long journalUpTo = offer.journalOnly() ? offer.entry().getIndex() : null;
+    TermIndex entry = offer.entry();
+    MemberFolder.Checkpoint journalUpTo =
+        offer.journalOnly()
+            ? new MemberFolder.Checkpoint(1, entry.getTerm(), entry.getIndex(), 0)
+            : null;
     byte[] request = Json.write(new CopySender.PageRequest(number, archives, journalUpTo));
     for (int tries = 1; ; tries++) {
       try {

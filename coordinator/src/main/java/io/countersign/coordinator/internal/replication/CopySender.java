@@ -44,13 +44,13 @@ final class CopySender implements AutoCloseable {
    *
    * @param archives the archives that the caller already has, which are not sent
    * @param journalUpTo present if the caller has its own CA database, and needs only a journal that
-   *     has the log up to this index
+   *     has the log up to its checkpoint
    */
   @MayLack("journalUpTo")
   record PageRequest(
       int page,
       List<String> archives,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long journalUpTo) {}
+      @JsonInclude(JsonInclude.Include.NON_NULL) MemberFolder.@Nullable Checkpoint journalUpTo) {}
 
   /**
    * Creates the sender.

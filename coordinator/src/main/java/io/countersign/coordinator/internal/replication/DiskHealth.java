@@ -19,7 +19,7 @@ final class DiskHealth {
   private static final long VOTING_RESERVE = 16 * MIB;
 
   /** A full disk counts as such until it has this much, so that a member does not come and go. */
-  private static final long ROOM_AGAIN = 2 * VOTING_RESERVE;
+  private static final long RESUME_VOTING_BYTES = 2 * VOTING_RESERVE;
 
   private final Replica replica;
   private final Gauge gauge;
@@ -48,7 +48,7 @@ final class DiskHealth {
   void refresh() throws IOException {
     long free = gauge.freeBytes(replica.folder());
     long wanted = 2 * replica.journal().length() + CopyReceiver.RESERVE_BYTES;
-    full = free < (full ? ROOM_AGAIN : VOTING_RESERVE);
+    full = free < (full ? RESUME_VOTING_BYTES : VOTING_RESERVE);
     lowRoom =
         free >= wanted
             ? ""

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,13 +35,13 @@ final class JournalMender implements AutoCloseable {
         new CopyReceiver(setup.replica(), folder, setup.archiver(), setup.link(), threads);
   }
 
-  /** Marks the journal as damaged if its file is lost, or shorter than what was written to it. */
-  void checkLength() throws IOException {
+  /** Reports damage if the journal's file is lost, or shorter than what was written to it. */
+  void checkLength(Consumer<String> damaged) throws IOException {
     synchronized (setup.archiver()) {
       long written = setup.replica().journal().length();
       Path file = folder.journalFile();
       if (Files.notExists(file) || Files.size(file) < written) {
-        folder.markDamaged(file + " is lost or cut short");
+        damaged.accept(file + " is lost or cut short");
       }
     }
   }
@@ -68,7 +69,7 @@ final class JournalMender implements AutoCloseable {
   /**
    * Goes on mending for a moment, and returns true once the journal is replaced.
    *
-   * @param sources the voters that have all that the checkpoint has, the best one first
+   * @param sources the voters, the best one first. After a failure, it tries the next
    */
   boolean attempt(List<String> sources, MemberFolder.Checkpoint checkpoint) throws IOException {
     if (!sources.contains(source)) {
@@ -78,9 +79,15 @@ final class JournalMender implements AutoCloseable {
       return false;
     }
     TermIndex entry = TermIndex.valueOf(checkpoint.term(), checkpoint.index());
+    if (copies.isPausing()) {
+      return false;
+    }
     try {
       copies.require(new CopyReceiver.Offer(source, entry, /* journalOnly= */ true));
     } catch (IOException notYet) {
+      if (copies.isPausing()) {
+        source = sources.get((sources.indexOf(source) + 1) % sources.size());
+      }
       return false;
     }
 

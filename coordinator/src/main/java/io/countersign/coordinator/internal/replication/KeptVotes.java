@@ -19,9 +19,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 /**
  * Keeps a member's term, its vote and the group's voters in a file of its own, with a checksum, and
  * restores Ratis's two files of them from it. Ratis has no checksums for these, and no way to store
- * them differently. On a full disk it even replaces them by empty files. The member calls {@link
- * #keepVote} before a message leaves it, so this file has every vote that another member knows.
- * Thread-safe.
+ * them differently. On a full disk it even replaces them by empty files. The file also notes how
+ * far the log has come. The member calls {@link #keepVote} before a message leaves it, so this file
+ * has every vote that another member knows. Thread-safe.
  */
 final class KeptVotes {
   private static final String TERM = "term";
@@ -79,14 +79,15 @@ final class KeptVotes {
     Optional<Content> content = stored.flatMap(KeptVotes::decode);
     if (content.isPresent()) {
       kept = content.get();
-      restoreRatisFiles();
-    } else {
-      if (stored.isPresent()) {
-        aside.keepDamaged(file, file + " was damaged");
-      }
-      takeLaterOfRatis();
-      save(kept);
+    } else if (readVote().isEmpty() && Files.exists(folder.checkpointFile())) {
+      throw new IOException(logDirectory + " has lost the member's votes");
+    } else if (stored.isPresent()) {
+      aside.keepDamaged(file, file + " was damaged");
     }
+    // Ratis may have stored a later vote before a crash, or under a release without this file.
+    // Damage that looks like one is harmless now, because Ratis starts with the same.
+    save(readVote().filter(it -> it.isAfter(kept.vote())).map(kept::with).orElse(kept));
+    restoreRatisFiles();
   }
 
   private static Optional<Content> decode(byte[] stored) {
@@ -141,7 +142,7 @@ final class KeptVotes {
     if (!Files.isDirectory(ratisVote.resolveSibling(""))) {
       return;
     }
-    takeLaterOfRatis();
+    adoptNewerVoters();
     if (!readVote().equals(Optional.of(kept.vote()))) {
       String text = "%s=%d\n%s=%s\n".formatted(TERM, kept.term(), VOTED_FOR, kept.votedFor());
       restore(ratisVote, text.getBytes(StandardCharsets.UTF_8), /* damaged= */ true);
@@ -165,21 +166,17 @@ final class KeptVotes {
   }
 
   /**
-   * Takes what Ratis has stored since: before a crash, or under a release without this file. Damage
-   * that looks like a later vote is harmless. Later voters count only if their index and their ids
-   * both differ, which one changed byte does not bring about.
+   * Takes the voters that Ratis has stored a moment before this file gets them, or under a release
+   * without it. Their index and their ids must both differ, which one changed byte does not bring
+   * about.
    */
-  private void takeLaterOfRatis() throws IOException {
-    Content later = readVote().filter(it -> it.isAfter(kept.vote())).map(kept::with).orElse(kept);
+  private void adoptNewerVoters() throws IOException {
     Optional<LogEntryProto> known = parse(kept.voters().toByteArray());
     Optional<LogEntryProto> stored = readVoters();
     if (stored.isPresent()
         && stored.get().getIndex() > known.map(LogEntryProto::getIndex).orElse(-1L)
         && !namesSameVoters(known, stored)) {
-      later = later.withVoters(stored.get());
-    }
-    if (!later.equals(kept)) {
-      save(later);
+      save(kept.withVoters(stored.get()));
     }
   }
 

@@ -278,13 +278,7 @@ final class MemberLifecycle implements AutoCloseable {
       return;
     }
     Optional<RaftMember> member = running.map(RunningMember::member);
-    Optional<MemberFolder.Checkpoint> mending =
-        stage == Stage.MENDING ? folder.checkpoint() : Optional.empty();
-    long stored =
-        member
-            .map(RaftMember::stored)
-            .or(() -> mending.map(MemberFolder.Checkpoint::index))
-            .orElse(-1L);
+    long stored = member.map(RaftMember::stored).orElse(-1L);
     Membership.Step step = membership.next(stored, member.filter(RaftMember::isAdmitted).isEmpty());
     if (step instanceof Membership.Found) {
       foundGroup();
@@ -298,7 +292,8 @@ final class MemberLifecycle implements AutoCloseable {
       }
       giveUpId();
     } else if (step instanceof Membership.Mend mend) {
-      if (mending.isEmpty() || mender.attempt(mend.sources(), mending.get())) {
+      Optional<MemberFolder.Checkpoint> checkpoint = folder.checkpoint();
+      if (checkpoint.isEmpty() || mender.attempt(mend.sources(), checkpoint.get())) {
         start();
       }
     } else if (step instanceof Membership.Abstain abstain) {
@@ -328,6 +323,11 @@ final class MemberLifecycle implements AutoCloseable {
         return;
       }
     } else if (order.filter(it -> !it.fresh()).isPresent()) {
+      if (folder.isDamaged()) {
+        damage =
+            "its journal is damaged, so it founds no group: name another coordinator with --from, or first restore this one from a backup";
+        return;
+      }
       synchronized (setup.archiver()) {
         Path aside = new SetAside(folder.journal()).keepReplica();
         int ended = setup.closer().closeAll();

@@ -58,8 +58,7 @@ record Membership(
    * Returns this coordinator's next step. Without an id it joins a leader, or founds the first
    * group. With one, it leaves only if that id cannot be used safely, and the others work.
    *
-   * @param stored the index of the last entry on this coordinator's disk, or of its checkpoint
-   *     while it mends
+   * @param stored the index of the last entry on this coordinator's disk
    * @param starting true until it takes part under its stored id
    */
   Step next(long stored, boolean starting) {
@@ -67,7 +66,7 @@ record Membership(
       return nextWhileRegrouping();
     }
     if (own.stage() == Stage.MENDING) {
-      return nextWhileMending(stored);
+      return nextWhileMending();
     }
     if (own.stage().lacksId()) {
       return leader()
@@ -122,7 +121,7 @@ record Membership(
   }
 
   /** Copies from the leader if there is one, since a leader can write to every journal anyway. */
-  private Step nextWhileMending(long checkpoint) {
+  private Step nextWhileMending() {
     if (leader().filter(this::isInOtherGroup).filter(this::leadsMajorityWithoutUs).isPresent()) {
       return new Leave("most coordinators are in another group");
     }
@@ -130,7 +129,6 @@ record Membership(
         peers.entrySet().stream()
             .filter(
                 peer -> peer.getValue().stage() == Stage.VOTER && !isInOtherGroup(peer.getValue()))
-            .filter(peer -> peer.getValue().committed() >= checkpoint)
             .sorted(Comparator.comparing(peer -> !peer.getValue().duty().leads()))
             .map(Map.Entry::getKey)
             .toList());

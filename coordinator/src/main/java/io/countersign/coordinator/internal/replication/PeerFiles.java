@@ -34,7 +34,10 @@ record PeerFiles(Path journal, PeerLink link, Supplier<List<String>> others) {
   /** A call for a page of a file. The answer is empty if there is no such file. */
   private record PageRequest(String path, long offset) {}
 
-  /** Answers a peer's {@link PeerCall#FILE} with a zero byte and the page. */
+  /**
+   * Answers a peer's {@link PeerCall#FILE} with the page, after a byte that tells an empty page
+   * from a missing file.
+   */
   byte[] answer(byte[] json) throws IOException {
     PageRequest request = PeerCall.read(json, PageRequest.class);
     if (!VALUE.matcher(request.path()).matches() && !Replica.isArchive(request.path())) {

@@ -15,15 +15,15 @@ import org.apache.ratis.util.SizeInBytes;
 
 /**
  * Reads a member's Raft log from the disk, and checks that it continues the checkpoint and has
- * every entry that the member has confirmed. Ratis notices a damaged segment only when it needs it,
- * and a lost last segment or a wrong checkpoint never. A member that has forgotten entries must not
- * vote. Each object checks once.
+ * every entry that the member knew to be committed. Ratis notices a damaged segment only when it
+ * needs it, and a lost last segment or a wrong checkpoint never. A member that has forgotten
+ * entries must not vote. Each object checks once.
  */
 final class RaftLogCheck {
   private static final SizeInBytes MAX_ENTRY = SizeInBytes.valueOf("1MB");
 
   private final MemberFolder.Checkpoint checkpoint;
-  private final long confirmed;
+  private final long knownCommitted;
 
   /** The last index up to which the checkpoint and the entries so far leave no gap. */
   private long reached;
@@ -34,11 +34,11 @@ final class RaftLogCheck {
   /**
    * Creates the check.
    *
-   * @param confirmed an index that the log has reached, or -1 if none is known
+   * @param knownCommitted an index that the log has reached, or -1 if none is known
    */
-  RaftLogCheck(MemberFolder.Checkpoint checkpoint, long confirmed) {
+  RaftLogCheck(MemberFolder.Checkpoint checkpoint, long knownCommitted) {
     this.checkpoint = checkpoint;
-    this.confirmed = confirmed;
+    this.knownCommitted = knownCommitted;
     this.reached = checkpoint.index();
   }
 
@@ -58,12 +58,13 @@ final class RaftLogCheck {
       bytes += Files.size(segment.getPath());
       read(segment);
     }
-    if (reached < confirmed) {
-      throw new IOException("it lacks entry %d, which it had confirmed".formatted(reached + 1));
+    if (reached < knownCommitted) {
+      throw new IOException(
+          "it lacks entry %d, which it knew to be committed".formatted(reached + 1));
     }
     // After a copy of the leader's replica, the log is empty until the next entry comes.
-    boolean isNew = confirmed == checkpoint.index() || confirmed < 0;
-    if (!continuesCheckpoint && !isNew) {
+    boolean mayBeEmpty = knownCommitted == checkpoint.index() || knownCommitted < 0;
+    if (!continuesCheckpoint && !mayBeEmpty) {
       throw new IOException("it does not have the entry of its checkpoint, " + checkpoint.index());
     }
     pace.afterReading(bytes);
@@ -81,7 +82,7 @@ final class RaftLogCheck {
           this::take);
     } catch (IOException | IllegalStateException e) {
       boolean mayBeWriting =
-          name.startsWith(TornSegment.OPEN) && continuesCheckpoint && reached >= confirmed;
+          name.startsWith(TornSegment.OPEN) && continuesCheckpoint && reached >= knownCommitted;
       if (!mayBeWriting) {
         throw new IOException(name + " cannot be read: " + Causes.of(e));
       }

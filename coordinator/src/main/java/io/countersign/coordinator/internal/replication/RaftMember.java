@@ -15,6 +15,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -30,6 +31,7 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
@@ -40,6 +42,9 @@ import org.apache.ratis.util.LifeCycle;
  */
 final class RaftMember implements AutoCloseable {
   private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(2);
+
+  private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration APPLY_POLL = Duration.ofMillis(20);
 
   private final MemberFolder.Identity identity;
   private final RaftGroupId group;
@@ -75,8 +80,8 @@ final class RaftMember implements AutoCloseable {
     this.group = RaftGroupId.valueOf(UUID.fromString(identity.group()));
     this.logDirectory = logDirectory(folder, identity);
     boolean hasBegun = folder.checkpoint().isPresent();
-    if (hasBegun && !Files.exists(logDirectory.resolve("raft-meta"))) {
-      throw new IOException(logDirectory + " has lost the member's votes");
+    if (hasBegun && !Files.isDirectory(logDirectory)) {
+      throw new IOException(logDirectory + " is lost");
     }
     // All others learn the voters from their log, or from the leader that adds them.
     List<String> initialVoters =
@@ -187,6 +192,7 @@ final class RaftMember implements AutoCloseable {
     machine.mendCheckpoint();
     // Ratis holds this lock while it stores a vote.
     synchronized (division) {
+      keepVote();
       votes.mend();
     }
     long committed = committed();
@@ -207,8 +213,27 @@ final class RaftMember implements AutoCloseable {
     return hasCheckpoint() && !isInstallingCopy() && applied() >= storedAtStart;
   }
 
+  /**
+   * Waits a moment until its replica has an entry that another member has applied, and returns true
+   * if it has. That entry is committed, which a member without a leader cannot know otherwise. A
+   * peer that lies about it gains nothing, since it could say the same as a leader.
+   */
+  boolean reaches(MemberFolder.Checkpoint theirs) {
+    RaftLog log = division.getRaftLog();
+    TermIndex entry = TermIndex.valueOf(theirs.term(), theirs.index());
+    if (committed() < entry.getIndex() && log.contains(entry)) {
+      var _ = log.updateCommitIndex(entry.getIndex(), entry.getTerm(), /* isLeader= */ false);
+    }
+    MonotonicTime began = MonotonicTime.now();
+    while (applied() < Math.min(committed(), entry.getIndex())
+        && !began.isOlderThan(APPLY_TIMEOUT)) {
+      LockSupport.parkNanos(APPLY_POLL.toNanos());
+    }
+    return applied() >= entry.getIndex();
+  }
+
   /** Returns the index of the last entry that its replica has. */
-  long applied() {
+  private long applied() {
     return machine.getLastAppliedTermIndex().getIndex();
   }
 

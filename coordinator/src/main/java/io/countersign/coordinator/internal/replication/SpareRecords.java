@@ -67,7 +67,7 @@ public record SpareRecords(Path journal, LongFunction<Path> files, Octets pin) {
         }
         write(file, spare.get());
       } else if (own.isEmpty()) {
-        Files.delete(spareFile); // It follows a record that an operator has replaced.
+        Files.delete(spareFile); // The spare no longer fits the chain of records.
       } else {
         return false;
       }

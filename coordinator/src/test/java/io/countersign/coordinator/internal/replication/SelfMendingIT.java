@@ -248,9 +248,16 @@ class SelfMendingIT {
     Node sound = startWithData();
     List<Node> damaged = List.of(all.other(sound), all.other(sound, all.other(sound)));
     List<String> ids = damaged.stream().map(Node::id).toList();
-    sound.cut = true;
+    // As after a crash, the sound one starts from an older checkpoint than the others have.
+    Path checkpoint = Stored.CHECKPOINT.finder.in(sound);
+    byte[] older = Files.readAllBytes(checkpoint);
+    writeAndAwaitWhole();
+    sound.stop();
+    Files.write(checkpoint, older);
     for (Node node : damaged) {
+      node.stop();
       Harm.CHANGED.strike(Stored.JOURNAL.finder.in(node));
+      node.start();
     }
     for (Node node : damaged) {
       all.await(
@@ -260,8 +267,7 @@ class SelfMendingIT {
           .hasMessageContaining("not in the group");
     }
 
-    sound.cut = false;
-    all.await(() -> !sound.group.status().duty().leads() || sound.group.renewLease());
+    sound.start();
     writeAndAwaitWhole();
 
     assertThat(damaged).map(Node::id).isEqualTo(ids);
@@ -287,6 +293,29 @@ class SelfMendingIT {
 
     assertThat(wiped.journal.size()).isEqualTo(requests);
     assertThat(wiped.folder.resolve("ca/key/crl")).hasBinaryContent(CRL);
+  }
+
+  @Test
+  @Tag("slow")
+  void aMemberWithoutItsVoteOrItsJournalNeitherVotesNorFoundsAGroup() throws IOException {
+    Node victim = all.other(startWithData());
+    all.close();
+    Harm.LOST.strike(Stored.KEPT_VOTES.finder.in(victim));
+    Files.write(Stored.VOTE.finder.in(victim), new byte[0]);
+    for (int start = 0; start < 2; start++) {
+      victim.start();
+      all.await(() -> victim.group.status().problem().contains("lost the member's votes"));
+      victim.stop();
+    }
+
+    Harm.LOST.strike(Stored.JOURNAL.finder.in(victim));
+    for (Node node : all.nodes) {
+      new MemberFolder(node.folder).save(RegroupOrder.of(victim.name, /* fresh= */ false));
+      node.start();
+    }
+
+    all.await(() -> victim.group.obstacle().orElse("").contains("founds no group"));
+    assertThat(all.other(victim).journal.size()).isEqualTo(requests);
   }
 
   @Test

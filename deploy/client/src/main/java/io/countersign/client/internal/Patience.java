@@ -24,7 +24,7 @@ public final class Patience {
   private static final Duration SHORTEST_ANSWER = Duration.ofSeconds(5);
 
   /** A shorter outage is not worth a message. */
-  private static final Duration UNTOLD = Duration.ofSeconds(3);
+  private static final Duration QUIET_PERIOD = Duration.ofSeconds(3);
 
   private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
@@ -40,7 +40,7 @@ public final class Patience {
   private boolean hasTold;
 
   /** The time since the last answer in which calls have failed. */
-  private record Outage(Deadline untold, Deadline takeover) {}
+  private record Outage(Deadline quietPeriod, Deadline takeover) {}
 
   /** An idempotent call to the ring. */
   @FunctionalInterface
@@ -151,7 +151,8 @@ public final class Patience {
         if (outage == null) {
           Duration lasted = max(Duration.ZERO, spent.minus(hold));
           outage =
-              new Outage(ticker.after(UNTOLD.minus(lasted)), ticker.after(grace().minus(lasted)));
+              new Outage(
+                  ticker.after(QUIET_PERIOD.minus(lasted)), ticker.after(grace().minus(lasted)));
         }
         return left(outage);
       }
@@ -186,7 +187,7 @@ public final class Patience {
         }
         if (remaining().isZero() && outage.takeover().hasPassed()) {
           giveUp(failure);
-        } else if (!hasTold && outage.untold().hasPassed() && left.isPositive()) {
+        } else if (!hasTold && outage.quietPeriod().hasPassed() && left.isPositive()) {
           hasTold = true;
           notes.accept("trying again until the wait ends: " + failure.getMessage());
         }

@@ -40,9 +40,10 @@ final class DamageFaults {
           .toList();
 
   /**
-   * Two checks of the coordinator's files. Damage to a byte that nothing reads is never noticed.
+   * The time of two passes of the coordinator's scrubber. Damage to a byte that nothing reads is
+   * never noticed.
    */
-  private static final Duration NOTICED = Duration.ofSeconds(22);
+  private static final Duration NOTICE_TIMEOUT = Duration.ofSeconds(22);
 
   private static final long POLL_MILLIS = 200;
 
@@ -117,7 +118,7 @@ final class DamageFaults {
         List.of(node),
         path + " " + how + (killed ? ", after kill -9" : ""),
         () -> {
-          long end = System.nanoTime() + NOTICED.toNanos();
+          long end = System.nanoTime() + NOTICE_TIMEOUT.toNanos();
           while (Files.notExists(journal.setAside()) && System.nanoTime() < end) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
           }

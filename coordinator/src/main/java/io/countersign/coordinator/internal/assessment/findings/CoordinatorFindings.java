@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 public record CoordinatorFindings(
     TokensAndBackups tokensAndBackups, CoordinatorReport report, List<PartyState> parties) {
   private static final String GROUP_SUBJECT = "coordinators";
-  private static final String NEW_GROUP = "docs/setup/coordinators.md#start-a-new-group";
+  static final String NEW_GROUP = "docs/setup/coordinators.md#start-a-new-group";
   static final Step WAIT = Step.byHand("wait a minute, and ask again").in(Stage.REPAIR);
 
   private static final Step BRING_BACK =

@@ -51,7 +51,11 @@ record DiskFindings(Member member) {
         State.NEEDS_STEP,
         "has a damaged journal, and no vote until it has copied another's, which it does by itself"
             + Wording.aside(member.detail()),
-        CoordinatorFindings.WAIT);
+        CoordinatorFindings.WAIT,
+        Step.byHand(
+                "start a new group from a coordinator that votes, as %s says"
+                    .formatted(CoordinatorFindings.NEW_GROUP))
+            .onlyIf("all run, none serves, and the copy keeps failing"));
   }
 
   private Finding mended() {
@@ -72,7 +76,7 @@ record DiskFindings(Member member) {
             "start the other coordinators; if none has a good copy, take that file from a backup, or move it away if it is an archive"));
   }
 
-  private Finding finding(FindingCause cause, State state, String text, Step cure) {
+  private Finding finding(FindingCause cause, State state, String text, Step... cure) {
     return Finding.of(cause, "coordinator " + member.name(), state, text, cure);
   }
 
