@@ -85,7 +85,7 @@ fallocate -l 200M "$nodes/$name/journal/filler"
 change_byte "$nodes/$name/journal/events.journal"
 eventually reports coordinator-mending "$name"
 must cs status
-has said 'has no vote' 'next loss can stop the ring' 'free some space'
+has said "$name  *has no vote" 'next loss can stop the ring' 'free some space'
 says '[1-9]*' "$name" cs doctor
 rm "$nodes/$name/journal/filler"
 eventually reports coordinator-mended "$name"

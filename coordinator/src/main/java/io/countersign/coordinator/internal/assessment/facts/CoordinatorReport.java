@@ -43,7 +43,8 @@ public record CoordinatorReport(
 
   public static final CoordinatorReport NONE = withoutGroup("", "");
 
-  private static final String NO_VOTE = "has no vote";
+  /** The detail of a coordinator that runs, and does not vote. */
+  public static final String NO_VOTE = "has no vote";
 
   /**
    * One coordinator, as the reporter sees it.

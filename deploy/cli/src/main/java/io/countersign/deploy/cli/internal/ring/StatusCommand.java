@@ -10,6 +10,7 @@ import io.countersign.admin.internal.session.RequesterFiles;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport;
 import io.countersign.coordinator.internal.assessment.facts.PartyState;
 import io.countersign.coordinator.internal.assessment.facts.TokensAndBackups;
 import io.countersign.coordinator.internal.assessment.findings.Assessment;
@@ -134,6 +135,12 @@ public final class StatusCommand implements PlainCommand {
     return FindingText.withPlan(found.assessment().findings());
   }
 
+  private static boolean lacksVote(RingStatus found, String coordinator) {
+    return found.assessment().parties().stream()
+        .anyMatch(one ->
+            one.name().equals(coordinator) && one.detail().equals(CoordinatorReport.NO_VOTE));
+  }
+
   private void print(RingStatus found, Session session) throws InterruptedException {
     Console.print(StatusText.heading(found));
     (all ? StatusText.lines(found) : StatusSummary.lines(found)).forEach(Console::print);
@@ -142,7 +149,11 @@ public final class StatusCommand implements PlainCommand {
       session
           .api()
           .coordinators()
-          .forEach((name, state) -> Console.print("  %-14s %s".formatted(name, state)));
+          .forEach((name, state) ->
+              Console.print(
+                  "  %-14s %s"
+                      .formatted(
+                          name, lacksVote(found, name) ? CoordinatorReport.NO_VOTE : state)));
     }
     ProtectionText.pointer(found.protections().lacking()).ifPresent(Console::print);
     findings(found).forEach(Console::print);
