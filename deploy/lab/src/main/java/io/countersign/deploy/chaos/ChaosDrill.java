@@ -164,7 +164,8 @@ public final class ChaosDrill {
   private void addEd25519Key(Operator operator) throws IOException, InterruptedException {
     if (Sodium.isUsable()) {
       progress.accept("adding an Ed25519 key");
-      operator.run("key", "add", ChaosRing.ED25519_KEY, "--type=ed25519");
+      operator.run(
+          "key", "add", ChaosRing.ED25519_KEY, "--type=ed25519", "--as=any", "--unattended");
     } else {
       progress.accept("libsodium is missing, so only an RSA key signs");
     }
