@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.replication;
 
+import io.countersign.protocol.internal.io.DaemonThreads;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -43,6 +45,7 @@ import org.apache.ratis.util.LifeCycle;
 final class RaftMember implements AutoCloseable {
   private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(2);
 
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration APPLY_POLL = Duration.ofMillis(20);
 
@@ -364,6 +367,20 @@ final class RaftMember implements AutoCloseable {
   @Override
   public void close() throws IOException {
     admitted = false;
-    server.close();
+    // Ratis may never return if its disk fails meanwhile. The node then restarts.
+    FutureTask<Boolean> closing =
+        new FutureTask<>(() -> {
+          server.close();
+          return true;
+        });
+    DaemonThreads.start("raft-close", closing);
+    try {
+      closing.get(CLOSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    } catch (TimeoutException | ExecutionException e) {
+      throw new IOException("Ratis has not stopped: " + Causes.of(e), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("this coordinator is stopping");
+    }
   }
 }

@@ -134,13 +134,14 @@ final class ReplicaStateMachine extends BaseStateMachine {
   }
 
   /**
-   * Applies a committed entry. A failure is thrown, which stops the member, because Ratis would
-   * continue after a failed future.
+   * Applies a committed entry. After a failure it skips all further entries, so the next start
+   * replays them. It does not throw, because Ratis never finishes closing if an entry fails
+   * meanwhile.
    */
   @Override
   public synchronized CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
-    if (paused) {
-      return CompletableFuture.completedFuture(SKIPPED); // The accepted copy has its effect.
+    if (isSkipping()) {
+      return CompletableFuture.completedFuture(SKIPPED);
     }
     LogEntryProto entry = transaction.getLogEntry();
     try {
@@ -154,8 +155,13 @@ final class ReplicaStateMachine extends BaseStateMachine {
       return CompletableFuture.completedFuture(outcome == Outcome.APPLIED ? APPLIED : SKIPPED);
     } catch (IOException e) {
       failure = e;
-      throw new UncheckedIOException(e);
+      return CompletableFuture.completedFuture(SKIPPED);
     }
+  }
+
+  /** Returns true after a failure, and while an accepted copy has the effect of the entries. */
+  private boolean isSkipping() {
+    return paused || failure != null;
   }
 
   /** Applies an entry's piece of a batch. */
@@ -199,7 +205,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
    */
   @Override
   public synchronized void notifyTermIndexUpdated(long term, long index) {
-    if (!paused) {
+    if (!isSkipping()) {
       if (term != getLastAppliedTermIndex().getTerm()) {
         unfinished = ByteString.EMPTY;
       }
@@ -227,7 +233,6 @@ final class ReplicaStateMachine extends BaseStateMachine {
               .build());
     } catch (IOException e) {
       failure = e;
-      throw new UncheckedIOException(e);
     }
   }
 
@@ -243,7 +248,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
    */
   @Override
   public long takeSnapshot() throws IOException {
-    return isBeingCopied.getAsBoolean() || paused || failure != null || folder.isDamaged()
+    return isBeingCopied.getAsBoolean() || isSkipping() || folder.isDamaged()
         ? RaftLog.INVALID_LOG_INDEX
         : saveCheckpoint(/* compacting= */ false);
   }
