@@ -136,6 +136,7 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
     this.scrubber =
         new Scrubber(
             scrubInterval,
+            setup.replica().journal()::length,
             List.of(
                 ifMember(pace -> mender.checkLength(this::markDamaged)),
                 pace -> lifecycle.mendFiles()),

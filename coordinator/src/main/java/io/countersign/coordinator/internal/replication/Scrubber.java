@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,16 +28,23 @@ final class Scrubber implements AutoCloseable {
 
   private static final Duration STEP_PAUSE = Duration.ofMillis(63);
 
+  /**
+   * Replaces that pause while the journal grows, so that a pass leaves the processor to signing.
+   */
+  private static final Duration BUSY_STEP_PAUSE = Duration.ofSeconds(1);
+
   /** The rest after a pass, for each of its steps. */
   private static final Duration REST_PER_STEP = Duration.ofSeconds(1);
 
   private final Duration interval;
+  private final LongSupplier journalLength;
   private final List<Check> quick;
   private final List<Check> thorough;
   private final CountDownLatch closing = new CountDownLatch(1);
   private final Thread thread = DaemonThreads.create("coordinator-scrubber", this::run);
 
   private long passBytes;
+  private long lastJournalLength;
   private String lastFailure = "";
 
   /** Reads some files, and mends or reports those that are damaged. */
@@ -51,8 +59,9 @@ final class Scrubber implements AutoCloseable {
    * @param quick the checks whose cost does not grow with the data
    * @param thorough the checks that make a pass
    */
-  Scrubber(Duration interval, List<Check> quick, List<Check> thorough) {
+  Scrubber(Duration interval, LongSupplier journalLength, List<Check> quick, List<Check> thorough) {
     this.interval = interval;
+    this.journalLength = journalLength;
     this.quick = quick;
     this.thorough = thorough;
   }
@@ -97,7 +106,10 @@ final class Scrubber implements AutoCloseable {
     long steps = (passBytes + bytes) / STEP_BYTES - passBytes / STEP_BYTES;
     passBytes += bytes;
     if (steps > 0) {
-      pause(STEP_PAUSE.multipliedBy(steps));
+      long length = journalLength.getAsLong();
+      Duration each = length == lastJournalLength ? STEP_PAUSE : BUSY_STEP_PAUSE;
+      lastJournalLength = length;
+      pause(each.multipliedBy(steps));
     }
   }
 

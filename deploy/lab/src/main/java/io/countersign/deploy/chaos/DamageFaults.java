@@ -1,5 +1,6 @@
 package io.countersign.deploy.chaos;
 
+import io.countersign.coordinator.journal.FileJournalStore;
 import io.countersign.deploy.chaos.FaultInjector.ActiveFault;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.PrivateFiles;
@@ -44,6 +45,11 @@ final class DamageFaults {
    * never noticed.
    */
   private static final Duration NOTICE_TIMEOUT = Duration.ofSeconds(22);
+
+  /**
+   * A busy scrubber reads and rests a second each for a MiB, of the journal and of the Raft log.
+   */
+  private static final Duration PER_MEBIBYTE = Duration.ofSeconds(4);
 
   private static final long POLL_MILLIS = 200;
 
@@ -118,7 +124,10 @@ final class DamageFaults {
         List.of(node),
         path + " " + how + (killed ? ", after kill -9" : ""),
         () -> {
-          long end = System.nanoTime() + NOTICE_TIMEOUT.toNanos();
+          long mebibytes = journal.path().resolve(FileJournalStore.NAME).toFile().length() >> 20;
+          long end =
+              System.nanoTime()
+                  + NOTICE_TIMEOUT.plus(PER_MEBIBYTE.multipliedBy(mebibytes)).toNanos();
           while (Files.notExists(journal.setAside()) && System.nanoTime() < end) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
           }
