@@ -400,10 +400,12 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
         }
         member().flatMap(RaftMember::failure).ifPresent(cause -> failure = Optional.of(cause));
         if (failure.isEmpty() && peers.hasAskedAll()) {
+          Membership membership = membership();
+          lifecycle.stopIfUnableToHandOver(membership);
           lifecycle.advance(membership());
           Optional<RaftMember> leader = member().filter(RaftMember::isLeader);
           if (leader.isPresent() && leader.get().isAdmitted()) {
-            lead(leader.get(), membership());
+            lead(leader.get(), membership);
           }
         }
       } while (failure.isEmpty() && !closing.await(TICK.toMillis(), TimeUnit.MILLISECONDS));

@@ -216,6 +216,22 @@ final class MemberLifecycle implements AutoCloseable {
         .isPresent();
   }
 
+  /**
+   * Stops the Raft server without a handover if it leads with a log that a handover would make
+   * fail. The others then elect a leader, and this coordinator joins them under a new id.
+   */
+  void stopIfUnableToHandOver(Membership membership) throws IOException {
+    String found = logDamage;
+    Optional<RaftMember> leader = running.map(RunningMember::member).filter(RaftMember::isElected);
+    if (!found.isEmpty()
+        && leader.isPresent()
+        && membership.successor().isPresent()
+        && leader.get().hasLostOpenSegment()) {
+      standAside(Stage.DAMAGED, Optional.empty(), found);
+      stopServer();
+    }
+  }
+
   /** Stops the Raft server, and keeps the id. */
   void suspend() throws IOException {
     LOG.warn(

@@ -211,6 +211,15 @@ final class RaftMember implements AutoCloseable {
     }
   }
 
+  /**
+   * Returns true if the segment that Ratis writes to is gone from the disk. Ratis then fails at the
+   * next change of leader, when it renames that file.
+   */
+  boolean hasLostOpenSegment() throws IOException {
+    return FileTrees.names(logDirectory).stream()
+        .noneMatch(name -> name.startsWith(TornSegment.OPEN));
+  }
+
   /** Returns true once it has repeated every write that a crash may have interrupted. */
   boolean isCaughtUp() {
     return hasCheckpoint() && !isInstallingCopy() && applied() >= storedAtStart;
