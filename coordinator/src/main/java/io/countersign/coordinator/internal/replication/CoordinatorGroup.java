@@ -133,28 +133,11 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
             setup.link(),
             this::otherCoordinators,
             () -> lifecycle.running().map(RunningMember::machine));
-    this.scrubber =
-        new Scrubber(
-            scrubInterval,
-            setup.replica().journal()::length,
-            List.of(
-                ifMember(pace -> mender.checkLength(this::markDamaged)),
-                pace -> lifecycle.mendFiles()),
-            List.of(
-                ifMember(mender::checkFrames),
-                lifecycle::checkLog,
-                pace -> setup.spareRecords().check(pace, disk),
-                ifMember(values::checkAll),
-                ifMember(new ArchiveCheck(files, disk))));
-  }
-
-  /** Skips a check of the replica while that is not the group's, or is about to be replaced. */
-  private Scrubber.Check ifMember(Scrubber.Check check) {
-    return pace -> {
-      if (member().filter(it -> it.hasCheckpoint() && !it.isInstallingCopy()).isPresent()) {
-        check.run(pace);
-      }
-    };
+    StorageChecks checks =
+        new StorageChecks(
+            setup, lifecycle, mender, values, files, disk, cause -> failure = Optional.of(cause));
+    setup.replica().journal().onDamage(checks::onJournalDamage);
+    this.scrubber = checks.scrubber(scrubInterval);
   }
 
   /** Starts to take part in the background. */
@@ -165,28 +148,12 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
   /** Starts with another measure of free space and another interval of checks, for tests. */
   static CoordinatorGroup start(Setup setup, DiskHealth.Gauge gauge, Duration scrubInterval) {
     CoordinatorGroup group = new CoordinatorGroup(setup, gauge, scrubInterval);
-    setup.replica().journal().onDamage(group::markDamaged);
+
     setup.archiver().follow(group.archiving);
     group.writer.start();
     group.membershipThread.start();
     group.scrubber.start();
     return group;
-  }
-
-  /**
-   * Notes damage that a reader of the journal has met. The member then stops, and mends it. A
-   * ring's only coordinator has no other journal, so it keeps this one and restarts.
-   */
-  private void markDamaged(String damage) {
-    if (otherCoordinators().isEmpty()) {
-      failure = Optional.of(new IOException(damage));
-      return;
-    }
-    try {
-      setup.folder().markDamaged(damage);
-    } catch (IOException e) {
-      failure = Optional.of(e);
-    }
   }
 
   private static Thread daemon(Runnable work) {
@@ -308,10 +275,10 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
         setup.link().learn(caller, MemberStatus.read(caller, request).apiPort());
         yield Json.write(status());
       }
-      case VOTE -> raftCalls().vote(caller, request);
-      case APPEND -> raftCalls().append(caller, request);
-      case SNAPSHOT -> raftCalls().snapshot(caller, request);
-      case TAKE_OVER -> raftCalls().takeOver(caller, request);
+      case VOTE -> running().calls().vote(caller, request);
+      case APPEND -> running().calls().append(caller, request);
+      case SNAPSHOT -> running().calls().snapshot(caller, request);
+      case TAKE_OVER -> running().calls().takeOver(caller, request);
       case COPY -> copyPage(caller, PeerCall.read(request, CopySender.PageRequest.class));
       case FILE -> files.answer(request);
       case RECORD -> records.answer(request);
@@ -319,23 +286,8 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
     };
   }
 
-  /**
-   * Returns a page of a copy. Only a leader begins a copy of the whole replica, but it need not be
-   * ready, and it finishes the copy after it has stepped down: without the caller, it may have no
-   * majority. Any member that has come far enough sends its journal alone.
-   */
   private byte[] copyPage(String caller, CopySender.PageRequest request) throws IOException {
-    RaftMember member = member().orElseThrow(() -> new IOException("it is not in the group"));
-    MemberFolder.Checkpoint journalUpTo = request.journalUpTo();
-    if (member.isInstallingCopy() || setup.folder().isDamaged()) {
-      throw new IOException("its own journal is being replaced");
-    }
-    if (journalUpTo != null && !member.reaches(journalUpTo)) {
-      throw new IOException("its journal has not come as far");
-    }
-    if (journalUpTo == null && request.page() == 0 && !member.isElected()) {
-      throw new IOException("it does not lead the coordinators");
-    }
+    running().requireMaySend(request, setup.folder());
     return sender.page(caller, request);
   }
 
@@ -344,8 +296,8 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
     return lifecycle.running().map(RunningMember::member);
   }
 
-  private RaftCalls raftCalls() throws IOException {
-    return lifecycle.running().orElseThrow(() -> new IOException("it is not in the group")).calls();
+  private RunningMember running() throws IOException {
+    return lifecycle.running().orElseThrow(() -> new IOException("it is not in the group"));
   }
 
   /** Returns the status that this coordinator reports to the others. */

@@ -69,6 +69,25 @@ record RunningMember(
         member, machine, new RaftCalls(member, replica, copies, wasCoordinator), copies);
   }
 
+  /**
+   * Throws unless this member may send a page of a copy. Only a leader begins a copy of the whole
+   * replica, but it need not be ready, and it finishes the copy after it has stepped down: without
+   * the caller, it may have no majority. Any member that has come far enough sends its journal
+   * alone.
+   */
+  void requireMaySend(CopySender.PageRequest request, MemberFolder folder) throws IOException {
+    MemberFolder.Checkpoint journalUpTo = request.journalUpTo();
+    if (member.isInstallingCopy() || folder.isDamaged()) {
+      throw new IOException("its own journal is being replaced");
+    }
+    if (journalUpTo != null && !member.reaches(journalUpTo)) {
+      throw new IOException("its journal has not come as far");
+    }
+    if (journalUpTo == null && request.page() == 0 && !member.isElected()) {
+      throw new IOException("it does not lead the coordinators");
+    }
+  }
+
   @Override
   public void close() throws IOException {
     try {
