@@ -29,12 +29,16 @@ import org.slf4j.LoggerFactory;
 record ArchiveCheck(PeerFiles peers, DiskHealth disk) implements Scrubber.Check {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveCheck.class);
 
+  /**
+   * Checks and repairs each archive, and stops reporting damaged ones that have been moved away.
+   */
   @Override
   public void run(Pace pace) throws IOException {
     Path journal = peers.journal();
     List<String> archives = Replica.archivesIn(journal);
     for (String path : archives) {
-      disk.setUnmended(path, isDamaged(journal.resolve(path), pace) && !mend(path, pace));
+      boolean sound = !isDamaged(journal.resolve(path), pace) || mend(path, pace);
+      disk.setUnmended(path, !sound);
     }
     for (String path : disk.unmended()) {
       if (Replica.isArchive(path) && !archives.contains(path)) {
@@ -43,6 +47,7 @@ record ArchiveCheck(PeerFiles peers, DiskHealth disk) implements Scrubber.Check 
     }
   }
 
+  /** Returns true if an archive fails its checksums, or the disk cannot read it. */
   private static boolean isDamaged(Path archive, Pace pace) throws IOException {
     try {
       if (ArchiveBatch.isArchive(String.valueOf(archive.getFileName()))) {
@@ -84,6 +89,7 @@ record ArchiveCheck(PeerFiles peers, DiskHealth disk) implements Scrubber.Check 
     }
   }
 
+  /** Downloads a peer's copy. Returns false if the peer has none, is silent, or it does not fit. */
   private boolean download(String peer, String path, Path copy) throws IOException {
     long room = FreeSpace.of(peers.journal()) - CopyReceiver.RESERVE_BYTES;
     try (FileChannel file =

@@ -82,7 +82,10 @@ final class CheckedValues implements CaStorage {
     this.isCaughtUp = isCaughtUp;
   }
 
-  /** Returns a value. One that cannot be mended is returned as it is, for its reader to judge. */
+  /**
+   * Returns a value, after repairing it if necessary. If no good copy is found, it returns the
+   * damaged bytes, and {@code status} names the file.
+   */
   @Override
   public Optional<byte[]> read(String folder, String name) throws IOException {
     if (isChecked(folder)) {

@@ -8,17 +8,20 @@ import java.util.List;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * Knows how much room one coordinator's disk has, and which damage it has had. A coordinator keeps
- * two reserves: it takes no new requests without the room to copy the journal, and it stops voting
- * before a vote or an entry could fail to be written. Thread-safe.
+ * Tracks the free space and the damaged files of one coordinator's disk, for {@code status} and for
+ * the coordinator's own decisions. It applies two limits. With too little space to copy the
+ * journal, the coordinator refuses new requests. With too little for a Raft vote or log entry, it
+ * stops voting, before such a write can fail. Thread-safe.
  */
 final class DiskHealth {
   private static final long MIB = 1L << 20;
 
-  /** Enough for the Raft entries that may be on their way, and for a vote. */
+  /**
+   * The member stops voting below this much free space, which covers the Raft writes in progress.
+   */
   private static final long VOTING_RESERVE = 16 * MIB;
 
-  /** A full disk counts as such until it has this much, so that a member does not come and go. */
+  /** It votes again above this much. The gap keeps it from stopping and starting repeatedly. */
   private static final long RESUME_VOTING_BYTES = 2 * VOTING_RESERVE;
 
   private final Replica replica;
@@ -43,10 +46,12 @@ final class DiskHealth {
   }
 
   /**
-   * Measures the disk again, and reads the note of the latest damage, which an operator may delete.
+   * Measures the free space again, and reads the latest note of damage in {@code set-aside}. An
+   * operator dismisses that note by deleting it.
    */
   void refresh() throws IOException {
     long free = gauge.freeBytes(replica.folder());
+    // A copy writes the journal twice: as it arrives, and when it is installed.
     long wanted = 2 * replica.journal().length() + CopyReceiver.RESERVE_BYTES;
     full = free < (full ? RESUME_VOTING_BYTES : VOTING_RESERVE);
     lowRoom =
@@ -66,7 +71,7 @@ final class DiskHealth {
     return full;
   }
 
-  /** Notes whether a file is damaged, with no good copy to be found. */
+  /** Adds a file to the damaged ones that have no good copy, or removes it from them. */
   void setUnmended(String path, boolean damaged) {
     if (damaged) {
       unmended.add(path);
@@ -75,11 +80,12 @@ final class DiskHealth {
     }
   }
 
-  /** Returns the paths that {@link #setUnmended} has noted. */
+  /** Returns the paths of the damaged files that have no good copy. */
   List<String> unmended() {
     return List.copyOf(unmended);
   }
 
+  /** Returns the state at the last refresh. Of several damaged files, it names the first. */
   DiskReport report() {
     return new DiskReport(lowRoom, unmended.stream().findFirst().orElse(""), lastDamage);
   }

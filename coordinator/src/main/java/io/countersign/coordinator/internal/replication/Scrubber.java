@@ -13,9 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads a coordinator's stored files again and again on a thread of its own, so that damage is
- * found while the other coordinators still have good copies. It reads slowly, and rests the longer
- * the more there was to read, so that signing does not notice it.
+ * Runs the checks of a coordinator's stored files periodically on a background thread, so that
+ * damage is found while other coordinators still have good copies. A <em>pass</em> reads all files
+ * once. It is rate-limited, and followed by a rest in proportion to its size, so that it does not
+ * slow signing down.
  */
 final class Scrubber implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
@@ -23,9 +24,10 @@ final class Scrubber implements AutoCloseable {
   /** The time between quick checks, and the least time between two passes over all files. */
   static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  /** A pass pauses after this many bytes, which limits it to 16 MiB a second. */
+  /** A <em>step</em> of a pass reads this many bytes, and then pauses. */
   static final long STEP_BYTES = 1 << 20;
 
+  /** The pause after a step, which limits a pass to 16 MiB a second. */
   private static final Duration STEP_PAUSE = Duration.ofMillis(63);
 
   /**
@@ -43,7 +45,9 @@ final class Scrubber implements AutoCloseable {
   private final CountDownLatch closing = new CountDownLatch(1);
   private final Thread thread = DaemonThreads.create("coordinator-scrubber", this::run);
 
+  /** The bytes that the current pass has read, or the last one while it rests. */
   private long passBytes;
+
   private long lastJournalLength;
   private String lastFailure = "";
 
@@ -56,6 +60,8 @@ final class Scrubber implements AutoCloseable {
   /**
    * Creates the scrubber.
    *
+   * @param journalLength gives the size of the journal, whose growth shows that requests are
+   *     arriving
    * @param quick the checks whose cost does not grow with the data
    * @param thorough the checks that make a pass
    */
@@ -70,6 +76,9 @@ final class Scrubber implements AutoCloseable {
     thread.start();
   }
 
+  /**
+   * Runs the quick checks in each interval, and a pass once the rest after the last one is over.
+   */
   private void run() {
     MonotonicTime passEnded = MonotonicTime.now();
     try {
@@ -93,7 +102,8 @@ final class Scrubber implements AutoCloseable {
       try {
         check.run(pace);
       } catch (IOException | RuntimeException e) {
-        pause(Duration.ZERO);
+        pause(
+            Duration.ZERO); // Ends the thread if the check failed because the scrubber is closing.
         if (!Causes.of(e).equals(lastFailure)) {
           lastFailure = Causes.of(e);
           LOG.warn("this coordinator cannot check all of its files: {}", lastFailure);
@@ -102,6 +112,7 @@ final class Scrubber implements AutoCloseable {
     }
   }
 
+  /** Counts the bytes that a check has read, and pauses for each step that they complete. */
   private void slowDown(long bytes) throws InterruptedIOException {
     long steps = (passBytes + bytes) / STEP_BYTES - passBytes / STEP_BYTES;
     passBytes += bytes;

@@ -15,10 +15,10 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a spare of each of a coordinator's configuration records, and mends a damaged or lost
- * record from it. The spares are on the coordinator's own disk, because it needs its records to
- * start, and to call the other coordinators. The admin key's signature decides between two files
- * that differ.
+ * Keeps a second copy, the <em>spare</em>, of each of a coordinator's configuration records, and
+ * mends a damaged or lost record from it. The spares are on the coordinator's own disk, because it
+ * needs its records to start, and to call the other coordinators. The admin key's signature decides
+ * between two files that differ.
  *
  * @param journal the journal's directory
  * @param files gives the file of the record with a number, from 0
@@ -40,38 +40,53 @@ public record SpareRecords(Path journal, LongFunction<Path> files, Octets pin) {
   /**
    * Makes each record and its spare equal.
    *
-   * @return false if a record is damaged together with its spare
+   * @return false if a record and its spare are both damaged
    */
   private boolean mend(Pace pace) throws IOException {
     Chain chain = new Chain(this);
     for (long number = 0; ; number++) {
-      Path file = files.apply(number);
-      Path spareFile = spares().resolve(number + ".jws");
-      Optional<String> own = read(file);
-      Optional<String> spare = read(spareFile);
-      if (own.isEmpty() && spare.isEmpty()) {
+      Optional<String> record = read(files.apply(number));
+      Optional<String> spare = read(spareFile(number));
+      if (record.isEmpty() && spare.isEmpty()) {
         return true;
       }
-      pace.afterReading(2L * own.map(String::length).orElse(0));
-      if (own.equals(spare)) {
-        continue;
-      }
-      if (own.isPresent() && (spare.isEmpty() || chain.accepts(number, own.get()))) {
-        write(spareFile, own.get());
-      } else if (spare.isPresent() && chain.accepts(number, spare.get())) {
-        // The journal may be on another disk, which a hard link cannot reach.
-        Path aside =
-            new SetAside(journal).note(file + (own.isEmpty() ? " was lost" : " was damaged"));
-        if (own.isPresent()) {
-          write(aside.resolve(String.valueOf(file.getFileName())), own.get());
-        }
-        write(file, spare.get());
-      } else if (own.isEmpty()) {
-        Files.delete(spareFile); // The spare no longer fits the chain of records.
-      } else {
+      pace.afterReading(2L * record.map(String::length).orElse(0));
+      if (!record.equals(spare) && !reconcile(number, record, spare, chain)) {
         return false;
       }
     }
+  }
+
+  /** Keeps the valid one of a record and a spare that differ. Returns false if neither is valid. */
+  private boolean reconcile(
+      long number, Optional<String> record, Optional<String> spare, Chain chain)
+      throws IOException {
+    // A new record has no spare yet, and was verified when it was stored.
+    if (record.isPresent() && (spare.isEmpty() || chain.accepts(number, record.get()))) {
+      write(spareFile(number), record.get());
+    } else if (spare.isPresent() && chain.accepts(number, spare.get())) {
+      replaceRecord(files.apply(number), record, spare.get());
+    } else if (record.isEmpty()) {
+      Files.delete(spareFile(number)); // The spare no longer fits the chain of records.
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  /** Replaces a damaged or lost record by its spare, and keeps the damaged text. */
+  private void replaceRecord(Path file, Optional<String> damaged, String spare) throws IOException {
+    Path aside =
+        new SetAside(journal).note(file + (damaged.isEmpty() ? " was lost" : " was damaged"));
+    if (damaged.isPresent()) {
+      // The journal may be on another disk, which a hard link cannot reach.
+      write(aside.resolve(String.valueOf(file.getFileName())), damaged.get());
+    }
+    write(file, spare);
+  }
+
+  private Path spareFile(long number) {
+    return spares().resolve(number + ".jws");
   }
 
   private Path spares() {
@@ -117,6 +132,7 @@ public record SpareRecords(Path journal, LongFunction<Path> files, Octets pin) {
       }
     }
 
+    /** Returns the ring after verifying the stored records up to this number. */
     private Ring upTo(long number) throws IOException {
       Ring verified = ring == null ? Ring.pinned(stored(0), records.pin()) : ring;
       ring = verified;

@@ -47,7 +47,8 @@ final class DamageFaults {
   private static final Duration NOTICE_TIMEOUT = Duration.ofSeconds(22);
 
   /**
-   * A busy scrubber reads and rests a second each for a MiB, of the journal and of the Raft log.
+   * The further time for each MiB of journal: a busy scrubber reads and rests for a second each,
+   * and as long for the Raft log.
    */
   private static final Duration PER_MEBIBYTE = Duration.ofSeconds(4);
 
@@ -96,9 +97,9 @@ final class DamageFaults {
   }
 
   /**
-   * Harms a file of a coordinator that is killed first, or of one that only pauses for it. The
-   * fault lasts until the coordinator has noticed it, so that no second coordinator is harmed
-   * meanwhile.
+   * Damages a random file of a coordinator. Half of the time the coordinator is killed first, and
+   * otherwise it is only paused meanwhile. The fault lasts until the coordinator has noticed it, so
+   * that no second coordinator is damaged before that.
    */
   private ActiveFault harm(String node, Random random, Harm harm)
       throws IOException, InterruptedException {
@@ -107,7 +108,7 @@ final class DamageFaults {
     NodeProcess process = new NodeProcess(folder);
     boolean killed = random.nextBoolean();
     ProcessFaults.signal(process, "STOP");
-    // As its operator would, so that the next note shows this fault.
+    // The coordinator creates this directory again when it notices the damage.
     PrivateFiles.deleteTree(journal.setAside());
     String path = anyFile(folder.path(), random);
     if (killed) {
@@ -134,6 +135,10 @@ final class DamageFaults {
         });
   }
 
+  /**
+   * Draws a kind of file that the node has, and then a file of that kind. Returns its relative
+   * path.
+   */
   private static String anyFile(Path node, Random random) throws IOException {
     List<String> paths;
     try (Stream<Path> files = Files.walk(node)) {

@@ -1,8 +1,8 @@
 package io.countersign.coordinator.internal.assessment.facts;
 
 /**
- * What one of several coordinators says of its own disk. Each text is empty if there is nothing to
- * say.
+ * The state of a replicating coordinator's disk, as that coordinator reports it. An empty text
+ * means that there is no such problem.
  *
  * @param lowRoom why it has too little free space for new requests
  * @param unmended a damaged file of which it has found no good copy

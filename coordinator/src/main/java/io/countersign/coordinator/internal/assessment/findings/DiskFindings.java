@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reports for {@code status} what one of several coordinators says of its disk: too little room,
- * damage that it is mending or cannot mend, and damage that it has mended.
+ * Turns a coordinator's {@link DiskReport} into findings for {@code status}: too little free space,
+ * a repair in progress, a file without a good copy, and a past repair.
  */
 record DiskFindings(Member member) {
   List<Finding> all() {
