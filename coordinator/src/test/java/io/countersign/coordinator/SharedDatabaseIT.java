@@ -3,6 +3,7 @@ package io.countersign.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.countersign.coordinator.internal.ca.CaDatabase;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.retention.ArchiveBatch;
@@ -256,7 +257,7 @@ class SharedDatabaseIT {
           TestCoordinator halted = TestCoordinator.standby(RING, net, folder.resolve("1"), first)) {
         halted.system().tell(new CoordinatorCommand.Serve(new SharedJournal(first).requests()));
         halted.submit(request, DOCUMENT);
-        awaitEvent(first, "combined/1");
+        awaitEvent(halted, first, "combined/1");
       }
       former.leave();
       assertThat(takes(next)).isTrue();
@@ -266,19 +267,17 @@ class SharedDatabaseIT {
               TestCoordinator.standby(RING, net, folder.resolve("2"), second)) {
         net.cut();
         successor.system().tell(new CoordinatorCommand.Serve(new SharedJournal(second).requests()));
-        awaitEvent(second, "signed/3");
+        awaitEvent(successor, second, "signed/3");
 
         assertThat(successor.found(request.id(), TIMEOUT).signature()).isPresent();
       }
     }
   }
 
-  private static void awaitEvent(Database database, String manifest) throws Exception {
-    Instant end = Instant.now().plus(TIMEOUT);
-    while (count(database, "LIKE 'request|%' AND event_ser_manifest = '" + manifest + "'") == 0) {
-      assertThat(Instant.now()).as(manifest).isBefore(end);
-      Thread.sleep(20);
-    }
+  private static void awaitEvent(TestCoordinator coordinator, Database database, String manifest) {
+    String events = "LIKE 'request|%' AND event_ser_manifest = '" + manifest + "'";
+    TestProbe.create(coordinator.system())
+        .awaitAssert(TIMEOUT, () -> assertThat(count(database, events)).as(manifest).isPositive());
   }
 
   @Test

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.BootstrapSetup;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.setup.ActorSystemSetup;
+import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.countersign.client.ToBeSigned;
-import io.countersign.client.internal.Deadline;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.CoordinatorCommand.Found;
 import io.countersign.coordinator.CoordinatorCommand.Reply;
@@ -315,12 +315,8 @@ class CommitPointIT {
         .map(entry -> SignedDer.of(entry.der()).signature());
   }
 
-  private static void until(Callable<Boolean> condition) throws Exception {
-    Deadline end = Deadline.after(WAIT);
-    while (!condition.call()) {
-      assertThat(end.hasPassed()).as("the wait is over").isFalse();
-      Thread.sleep(10);
-    }
+  private void until(Callable<Boolean> condition) {
+    TestProbe.create(system).awaitAssert(WAIT, () -> assertThat(condition.call()).isTrue());
   }
 
   private static ToBeSigned item(String purpose) throws IOException {
