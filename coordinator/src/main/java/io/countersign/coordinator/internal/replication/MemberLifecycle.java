@@ -227,6 +227,7 @@ final class MemberLifecycle implements AutoCloseable {
         && leader.isPresent()
         && membership.successor().isPresent()
         && leader.get().hasLostOpenSegment()) {
+      mendFiles(); // Notes how far the log had come, so that the next start finds the loss too.
       standAside(Stage.DAMAGED, Optional.empty(), found);
       stopServer();
     }
