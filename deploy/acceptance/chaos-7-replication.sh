@@ -22,7 +22,7 @@ drill() {
 }
 
 faults() {
-  local kinds=kill,pause,one-way,journal-full,torn-write,wipe,old-journal,kill-all,changed-byte,lost-file,full-election,full-mending kind
+  local kinds=kill,pause,one-way,journal-full,torn-write,wipe,old-journal,kill-all,changed-byte,lost-file,full-election,full-repair kind
   local size=(--fault-count "${FAULTS:-13}" --minutes 20 --at-once 1 --lasting 5)
   [ "${FULL:-}" != 1 ] || size=(--fault-count "${FAULTS:-100}" --minutes 120)
   drill "$countersign" 0 --seed "$seed" --faults $kinds --documents 50 "${size[@]}"

@@ -4,7 +4,7 @@
 #   batch      the time of a whole 'sign' of FILES=1000 files. After a warm-up, the rings take turns ROUNDS=3 times, and the medians count
 #   takeover   with STORED=100000 requests, the time from kill -9 or a freeze of the serving coordinator until one serves, and until a
 #              'sign' that began at that moment has ended. The one coordinator is started again at once
-#   mending    with as many requests, the share of the coordinators' CPU time that the reading of stored files takes during a batch, and the
+#   repair     with as many requests, the share of the coordinators' CPU time that the reading of stored files takes during a batch, and the
 #              time until a standby is whole after kill -9, with a sound journal and with a damaged one
 # The first two rows also print the coordinators' peak resident memory. A missed aim is no failure.
 #
@@ -14,7 +14,7 @@
 [ -n "${OWN_NETWORK:-}" ] || OWN_NETWORK=1 exec unshare --net bash "$0" "$@"
 # shellcheck source=deploy/acceptance/scenarios/library.sh
 . "$(dirname "$0")/../scenarios/library.sh"
-[ $# -gt 0 ] || set -- batch takeover mending
+[ $# -gt 0 ] || set -- batch takeover repair
 mkdir "$work/step" "$work/pids" "$work/logs"
 cd "$work/step"
 
@@ -195,11 +195,11 @@ restart_standby() {
   [ $# = 0 ] || printf '\377\1' | dd of="$nodes/$victim/journal/events.journal" bs=1 seek=4000 conv=notrunc status=none
   began=$EPOCHREALTIME
   kill -KILL "$(pid "$victim")"
-  [ $# = 0 ] || eventually grep -q 'has mended its journal' "$work/logs/$size-$victim.log"
+  [ $# = 0 ] || eventually grep -q 'has repaired its journal' "$work/logs/$size-$victim.log"
   eventually votes_again "$victim"
   since "$began"
 }
-row_mending() {
+row_repair() {
   local before sound damaged
   test_program coordinator.journal.FilledJournal "$work/stored" "${STORED:-100000}"
   start_ring 3 "$work/stored"
@@ -209,7 +209,7 @@ row_mending() {
   say "meanwhile the three scrubbers used $(awk "BEGIN { print $(scrubbing_time) - $before }") CPU seconds, and $(scrubbing_time) since their start"
   sound=$(restart_standby)
   damaged=$(restart_standby damaged)
-  say "with $(du -m "$work/stored" | cut -f1) MiB, a standby is whole after $damaged s if it must mend, against $sound s: $(ratio "$damaged" "$sound") times"
+  say "with $(du -m "$work/stored" | cut -f1) MiB, a standby is whole after $damaged s if it must repair, against $sound s: $(ratio "$damaged" "$sound") times"
   end_ring
 }
 

@@ -46,7 +46,7 @@ public final class ReplicatedCaStorage implements CaStorage {
   /**
    * Sets the destination of writes. Until then, they fail.
    *
-   * @param checked reads {@link #files}, and mends a value that is damaged
+   * @param checked reads {@link #files}, and repairs a value that is damaged
    */
   public void replicateThrough(Replicator group, CaStorage checked) {
     reading = checked;

@@ -37,12 +37,12 @@ record ArchiveCheck(PeerFiles peers, DiskHealth disk) implements Scrubber.Check 
     Path journal = peers.journal();
     List<String> archives = Replica.archivesIn(journal);
     for (String path : archives) {
-      boolean sound = !isDamaged(journal.resolve(path), pace) || mend(path, pace);
-      disk.setUnmended(path, !sound);
+      boolean sound = !isDamaged(journal.resolve(path), pace) || repair(path, pace);
+      disk.setUnrepaired(path, !sound);
     }
-    for (String path : disk.unmended()) {
+    for (String path : disk.unrepaired()) {
       if (Replica.isArchive(path) && !archives.contains(path)) {
-        disk.setUnmended(path, false);
+        disk.setUnrepaired(path, false);
       }
     }
   }
@@ -67,7 +67,7 @@ record ArchiveCheck(PeerFiles peers, DiskHealth disk) implements Scrubber.Check 
   }
 
   /** Replaces an archive by the first good copy, and returns false if no peer has one. */
-  private boolean mend(String path, Pace pace) throws IOException {
+  private boolean repair(String path, Pace pace) throws IOException {
     Path journal = peers.journal();
     Path archive = journal.resolve(path);
     Path directory = new MemberFolder(journal).arrivingArchive();

@@ -113,7 +113,7 @@ final class CheckedValues implements CaStorage {
     return !UNCHECKED.contains(folder) && isCaughtUp.getAsBoolean();
   }
 
-  /** Reads every value, which mends those that are damaged. */
+  /** Reads every value, which repairs those that are damaged. */
   void checkAll(Pace pace) throws IOException {
     for (String folder : knownFolders()) {
       forEachKnownName(
@@ -126,17 +126,17 @@ final class CheckedValues implements CaStorage {
     }
   }
 
-  /** Reads a value, and mends it if that is needed and possible. */
+  /** Reads a value, and repairs it if that is needed and possible. */
   private Reading check(String folder, String name) throws IOException {
     Reading reading = readFile(folder, name);
     if (!reading.isSound()) {
       reading = readBetweenWrites(folder, name);
     }
     if (!reading.isSound()) {
-      mend(folder, name, reading);
+      repair(folder, name, reading);
       reading = readBetweenWrites(folder, name);
     }
-    disk.setUnmended(path(folder, name), !reading.isSound());
+    disk.setUnrepaired(path(folder, name), !reading.isSound());
     return reading;
   }
 
@@ -166,7 +166,7 @@ final class CheckedValues implements CaStorage {
    * Replaces a value by a peer's that has the right checksum. If instead all peers have what this
    * coordinator has, the checksum is wrong, as after a time with a release that keeps none.
    */
-  private void mend(String folder, String name, Reading damaged) throws IOException {
+  private void repair(String folder, String name, Reading damaged) throws IOException {
     List<String> others = peers.others().get();
     int agreeing = 0;
     for (String peer : others) {
@@ -222,7 +222,7 @@ final class CheckedValues implements CaStorage {
       DurableFiles.syncDirectory(checksums.resolve(folder));
     }
     files.write(folder, name, value);
-    disk.setUnmended(path(folder, name), false);
+    disk.setUnrepaired(path(folder, name), false);
   }
 
   @Override
@@ -231,7 +231,7 @@ final class CheckedValues implements CaStorage {
       DurableFiles.syncDirectory(checksums.resolve(folder));
     }
     files.delete(folder, name);
-    disk.setUnmended(path(folder, name), false);
+    disk.setUnrepaired(path(folder, name), false);
   }
 
   private String storedChecksum(String folder, String name) throws IOException {

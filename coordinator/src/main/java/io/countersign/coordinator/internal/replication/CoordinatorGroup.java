@@ -69,7 +69,7 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
    *
    * @param name this coordinator's name
    * @param recordFiles the coordinator's own store of configuration records
-   * @param spareRecords mends the files of that store
+   * @param spareRecords repairs the files of that store
    * @param archiver moves old requests out of the replica's journal
    * @param closer ends the open requests in the journal when an operator orders a new group
    * @param formerDatabase fills that journal instead, if the order names a database
@@ -119,8 +119,8 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
             () -> member().filter(RaftMember::isCaughtUp).isPresent());
     this.setup = given.with(values);
     this.sender = new CopySender(setup.replica(), values, setup.archiver());
-    JournalMender mender = new JournalMender(setup, threads);
-    this.lifecycle = new MemberLifecycle(setup, sender, disk, mender, threads);
+    JournalRepairer repairer = new JournalRepairer(setup, threads);
+    this.lifecycle = new MemberLifecycle(setup, sender, disk, repairer, threads);
     this.records =
         new GroupRecords(setup.ring(), setup.recordFiles(), values, writer, setup.link());
     this.peers =
@@ -135,7 +135,7 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
             () -> lifecycle.running().map(RunningMember::machine));
     StorageChecks checks =
         new StorageChecks(
-            setup, lifecycle, mender, values, files, disk, cause -> failure = Optional.of(cause));
+            setup, lifecycle, repairer, values, files, disk, cause -> failure = Optional.of(cause));
     setup.replica().journal().onDamage(checks::onJournalDamage);
     this.scrubber = checks.scrubber(scrubInterval);
   }
@@ -170,7 +170,7 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
     return writer;
   }
 
-  /** Returns this coordinator's CA database for reading, which mends a value that is damaged. */
+  /** Returns this coordinator's CA database for reading, which repairs a value that is damaged. */
   public CaStorage caReader() {
     return values;
   }

@@ -28,7 +28,7 @@ final class DiskHealth {
   private final Gauge gauge;
 
   /** The damaged files without a good copy, by their paths in the journal's directory. */
-  private final ConcurrentSkipListSet<String> unmended = new ConcurrentSkipListSet<>();
+  private final ConcurrentSkipListSet<String> unrepaired = new ConcurrentSkipListSet<>();
 
   private volatile boolean full;
   private volatile String lowRoom = "";
@@ -72,21 +72,21 @@ final class DiskHealth {
   }
 
   /** Adds a file to the damaged ones that have no good copy, or removes it from them. */
-  void setUnmended(String path, boolean damaged) {
+  void setUnrepaired(String path, boolean damaged) {
     if (damaged) {
-      unmended.add(path);
+      unrepaired.add(path);
     } else {
-      unmended.remove(path);
+      unrepaired.remove(path);
     }
   }
 
   /** Returns the paths of the damaged files that have no good copy. */
-  List<String> unmended() {
-    return List.copyOf(unmended);
+  List<String> unrepaired() {
+    return List.copyOf(unrepaired);
   }
 
   /** Returns the state at the last refresh. Of several damaged files, it names the first. */
   DiskReport report() {
-    return new DiskReport(lowRoom, unmended.stream().findFirst().orElse(""), lastDamage);
+    return new DiskReport(lowRoom, unrepaired.stream().findFirst().orElse(""), lastDamage);
   }
 }

@@ -48,8 +48,8 @@ record GroupReport(GroupState state, Optional<MemberStatus> earlier) {
     if (member.stage() == Stage.DATABASE) {
       return Member.OTHER_STORE;
     }
-    if (member.stage() == Stage.MENDING || member.stage() == Stage.FULL) {
-      return member.stage() == Stage.FULL ? Member.FULL : Member.MENDING;
+    if (member.stage() == Stage.REPAIRING || member.stage() == Stage.FULL) {
+      return member.stage() == Stage.FULL ? Member.FULL : Member.REPAIRING;
     }
     if (!votes(member)) {
       return Member.JOINING;

@@ -130,7 +130,7 @@ final class KeptVotes {
   }
 
   /** Writes each of the three files again that is damaged. Ratis must store no vote meanwhile. */
-  synchronized void mend() throws IOException {
+  synchronized void repair() throws IOException {
     if (FileTrees.read(file).flatMap(KeptVotes::decode).isEmpty()) {
       aside.keepDamaged(file, file + " was damaged or lost");
       save(kept);

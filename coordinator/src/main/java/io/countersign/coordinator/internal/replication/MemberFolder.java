@@ -282,7 +282,7 @@ public record MemberFolder(Path journal) {
   }
 
   /** Writes one of this directory's JSON files again, unless it has the content that it should. */
-  void mend(Path file, Object content) throws IOException {
+  void repair(Path file, Object content) throws IOException {
     byte[] json = Json.write(content);
     if (!Arrays.equals(FileTrees.read(file).orElse(null), json)) {
       new SetAside(journal).keepDamaged(file, file + " was damaged or lost");

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
  * JOINING, VOTER, DAMAGED           Leave          OLD_REPLICA, or the stage before it joined
  * VOTER                             Abstain        DAMAGED, for as long as that step is decided
  * REGROUPING                        Resume         the stage that it had before the order
- * JOINING, VOTER                    (suspend)      FULL or MENDING, with its id
- * MENDING                           Mend           VOTER, once its journal is replaced
+ * JOINING, VOTER                    (suspend)      FULL or REPAIRING, with its id
+ * REPAIRING                           Repair           VOTER, once its journal is replaced
  * FULL                              (has room)     the stage that it had before
  * </pre>
  *
@@ -49,7 +49,7 @@ final class MemberLifecycle implements AutoCloseable {
   private final Executor threads;
   private final DatabaseImport databaseImport;
   private final DiskHealth disk;
-  private final JournalMender mender;
+  private final JournalRepairer repairer;
 
   /** Present while this coordinator has an id that it can use. */
   private volatile Optional<RunningMember> running = Optional.empty();
@@ -67,17 +67,17 @@ final class MemberLifecycle implements AutoCloseable {
   /** The order to start a new group, until that group has most coordinators. */
   private volatile Optional<RegroupOrder> order = Optional.empty();
 
-  /** The id that this coordinator has while it regroups, mends or lacks room. */
+  /** The id that this coordinator has while it regroups, repairs or lacks room. */
   private volatile Optional<MemberFolder.Identity> idleIdentity = Optional.empty();
 
   MemberLifecycle(
       CoordinatorGroup.Setup setup,
       CopySender sender,
       DiskHealth disk,
-      JournalMender mender,
+      JournalRepairer repairer,
       Executor threads) {
     this.disk = disk;
-    this.mender = mender;
+    this.repairer = repairer;
     this.setup = setup;
     this.folder = setup.folder();
     this.sender = sender;
@@ -110,8 +110,8 @@ final class MemberLifecycle implements AutoCloseable {
     if (current.isEmpty()) {
       Optional<MemberFolder.Identity> idle = idleIdentity;
       String obstacle = problem.isEmpty() ? databaseImport.problem() : problem;
-      if (stageWhileStopped == Stage.MENDING && !mender.problem().isEmpty()) {
-        obstacle += "; " + mender.problem();
+      if (stageWhileStopped == Stage.REPAIRING && !repairer.problem().isEmpty()) {
+        obstacle += "; " + repairer.problem();
       }
       return MemberStatus.withoutServer(
               stageWhileStopped, record, clock, setup.apiPort(), heard, obstacle)
@@ -189,7 +189,7 @@ final class MemberLifecycle implements AutoCloseable {
       folder.markDamaged(folder.journalFile() + " is shorter than this coordinator left it");
     }
     if (folder.isDamaged()) {
-      standAside(Stage.MENDING, Optional.of(identity), folder.damage());
+      standAside(Stage.REPAIRING, Optional.of(identity), folder.damage());
     } else {
       open(identity);
     }
@@ -227,7 +227,7 @@ final class MemberLifecycle implements AutoCloseable {
         && leader.isPresent()
         && membership.successor().isPresent()
         && leader.get().hasLostOpenSegment()) {
-      mendFiles(); // Notes how far the log had come, so that the next start finds the loss too.
+      repairFiles(); // Notes how far the log had come, so that the next start finds the loss too.
       standAside(Stage.DAMAGED, Optional.empty(), found);
       stopServer();
     }
@@ -237,17 +237,19 @@ final class MemberLifecycle implements AutoCloseable {
   void suspend() throws IOException {
     LOG.warn(
         "this coordinator stops voting until {}",
-        disk.isFull() ? "its disk has room" : "it has mended its journal");
+        disk.isFull() ? "its disk has room" : "it has repaired its journal");
     standAside(
-        disk.isFull() ? Stage.FULL : Stage.MENDING, running.map(it -> it.member().identity()), "");
+        disk.isFull() ? Stage.FULL : Stage.REPAIRING,
+        running.map(it -> it.member().identity()),
+        "");
     stopServer();
     start();
   }
 
   /** Writes the running member's small files again where they are damaged. */
-  synchronized void mendFiles() throws IOException {
+  synchronized void repairFiles() throws IOException {
     if (running.isPresent()) {
-      running.get().member().mendFiles(folder);
+      running.get().member().repairFiles(folder);
     }
   }
 
@@ -308,9 +310,9 @@ final class MemberLifecycle implements AutoCloseable {
         var _ = new SetAside(folder.journal()).note(leave.why());
       }
       giveUpId();
-    } else if (step instanceof Membership.Mend mend) {
+    } else if (step instanceof Membership.Repair repair) {
       Optional<MemberFolder.Checkpoint> checkpoint = folder.checkpoint();
-      if (checkpoint.isEmpty() || mender.attempt(mend.sources(), checkpoint.get())) {
+      if (checkpoint.isEmpty() || repairer.attempt(repair.sources(), checkpoint.get())) {
         start();
       }
     } else if (step instanceof Membership.Abstain abstain) {
@@ -380,7 +382,7 @@ final class MemberLifecycle implements AutoCloseable {
   /** Stops Ratis and any copy. The id stays on the disk. */
   @Override
   public void close() throws IOException {
-    try (mender) {
+    try (repairer) {
       stopServer();
     }
   }

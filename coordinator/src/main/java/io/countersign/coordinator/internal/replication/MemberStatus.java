@@ -96,7 +96,7 @@ public record MemberStatus(
     /** It votes. */
     VOTER,
     /** It keeps its id, and casts no vote until it has replaced its damaged journal. */
-    MENDING,
+    REPAIRING,
     /** It keeps its id, and casts no vote until its disk has room. */
     FULL,
     /** It has an id, but its log cannot be used, so it must take a new one. */

@@ -46,7 +46,7 @@ record Membership(
   record Resume() implements Step {}
 
   /** It replaces its damaged journal by that of one of these voters, the best of which is first. */
-  record Mend(List<String> sources) implements Step {}
+  record Repair(List<String> sources) implements Step {}
 
   /** It keeps its id, but must not vote yet. */
   record Abstain(String why) implements Step {}
@@ -65,8 +65,8 @@ record Membership(
     if (own.stage() == Stage.REGROUPING) {
       return nextWhileRegrouping();
     }
-    if (own.stage() == Stage.MENDING) {
-      return nextWhileMending();
+    if (own.stage() == Stage.REPAIRING) {
+      return nextWhileRepairing();
     }
     if (own.stage().lacksId()) {
       return leader()
@@ -121,11 +121,11 @@ record Membership(
   }
 
   /** Copies from the leader if there is one, since a leader can write to every journal anyway. */
-  private Step nextWhileMending() {
+  private Step nextWhileRepairing() {
     if (leader().filter(this::isInOtherGroup).filter(this::leadsMajorityWithoutUs).isPresent()) {
       return new Leave("most coordinators are in another group");
     }
-    return new Mend(
+    return new Repair(
         peers.entrySet().stream()
             .filter(
                 peer -> peer.getValue().stage() == Stage.VOTER && !isInOtherGroup(peer.getValue()))

@@ -45,8 +45,8 @@ record OutageReasons(Membership view) {
       return Optional.of(
           "too many coordinators have a full disk: free some space where 'countersign status' says");
     }
-    if (voting > 0 && allStatuses().anyMatch(status -> status.stage() == Stage.MENDING)) {
-      return Optional.of("a coordinator is mending its damaged journal");
+    if (voting > 0 && allStatuses().anyMatch(status -> status.stage() == Stage.REPAIRING)) {
+      return Optional.of("a coordinator is repairing its damaged journal");
     }
     String silent = namesOfOthers(Optional::isEmpty);
     if (!silent.isEmpty()) {

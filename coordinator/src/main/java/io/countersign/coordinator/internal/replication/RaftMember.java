@@ -190,13 +190,13 @@ final class RaftMember implements AutoCloseable {
   }
 
   /** Writes the member's small files again where they are damaged, and notes how far its log is. */
-  void mendFiles(MemberFolder folder) throws IOException {
-    folder.mend(folder.identityFile(), identity);
-    machine.mendCheckpoint();
+  void repairFiles(MemberFolder folder) throws IOException {
+    folder.repair(folder.identityFile(), identity);
+    machine.repairCheckpoint();
     // Ratis holds this lock while it stores a vote.
     synchronized (division) {
       keepVote();
-      votes.mend();
+      votes.repair();
     }
     long committed = committed();
     sync();

@@ -147,7 +147,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
     try {
       Outcome outcome = apply(entry);
       advance(entry.getTerm(), entry.getIndex());
-      // A leader's own write is refused instead, and the others then mend from its journal.
+      // A leader's own write is refused instead, and the others then repair from its journal.
       if (outcome == Outcome.GAP && transaction.getClientRequest() == null) {
         folder.markDamaged("the journal lacks events that come before entry " + entry.getIndex());
         saveCheckpoint(/* compacting= */ false); // The copy must have this entry.
@@ -275,9 +275,9 @@ final class ReplicaStateMachine extends BaseStateMachine {
   }
 
   /** Writes the checkpoint's file again if it is damaged. */
-  synchronized void mendCheckpoint() throws IOException {
+  synchronized void repairCheckpoint() throws IOException {
     if (checkpoint != null) {
-      folder.mend(folder.checkpointFile(), checkpoint);
+      folder.repair(folder.checkpointFile(), checkpoint);
     }
   }
 

@@ -51,7 +51,7 @@ final class Scrubber implements AutoCloseable {
   private long lastJournalLength;
   private String lastFailure = "";
 
-  /** Reads some files, and mends or reports those that are damaged. */
+  /** Reads some files, and repairs or reports those that are damaged. */
   @FunctionalInterface
   interface Check {
     void run(Pace pace) throws IOException;

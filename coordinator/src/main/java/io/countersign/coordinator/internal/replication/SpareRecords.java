@@ -16,25 +16,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a second copy, the <em>spare</em>, of each of a coordinator's configuration records, and
- * mends a damaged or lost record from it. The spares are on the coordinator's own disk, because it
- * needs its records to start, and to call the other coordinators. The admin key's signature decides
- * between two files that differ.
+ * repairs a damaged or lost record from it. The spares are on the coordinator's own disk, because
+ * it needs its records to start, and to call the other coordinators. The admin key's signature
+ * decides between two files that differ.
  *
  * @param journal the journal's directory
  * @param files gives the file of the record with a number, from 0
  * @param pin the SHA-256 of the payload of record 0
  */
 public record SpareRecords(Path journal, LongFunction<Path> files, Octets pin) {
-  /** Mends the records before a coordinator loads them. Does nothing if it has no spares. */
+  /** Repairs the records before a coordinator loads them. Does nothing if it has no spares. */
   public void restore() throws IOException {
     if (Files.isDirectory(spares())) {
-      var _ = mend(Pace.NONE);
+      var _ = repair(Pace.NONE);
     }
   }
 
-  /** Mends the records, and reports one that cannot be mended. */
+  /** Repairs the records, and reports one that cannot be repaired. */
   void check(Pace pace, DiskHealth disk) throws IOException {
-    disk.setUnmended("records", !mend(pace));
+    disk.setUnrepaired("records", !repair(pace));
   }
 
   /**
@@ -42,7 +42,7 @@ public record SpareRecords(Path journal, LongFunction<Path> files, Octets pin) {
    *
    * @return false if a record and its spare are both damaged
    */
-  private boolean mend(Pace pace) throws IOException {
+  private boolean repair(Pace pace) throws IOException {
     Chain chain = new Chain(this);
     for (long number = 0; ; number++) {
       Optional<String> record = read(files.apply(number));

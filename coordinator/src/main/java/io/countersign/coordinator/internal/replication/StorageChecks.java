@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 record StorageChecks(
     CoordinatorGroup.Setup setup,
     MemberLifecycle lifecycle,
-    JournalMender mender,
+    JournalRepairer repairer,
     CheckedValues values,
     PeerFiles peers,
     DiskHealth disk,
@@ -27,10 +27,10 @@ record StorageChecks(
         interval,
         setup.replica().journal()::length,
         List.of(
-            whileReplicated(_ -> mender.checkLength(this::onJournalDamage)),
-            _ -> lifecycle.mendFiles()),
+            whileReplicated(_ -> repairer.checkLength(this::onJournalDamage)),
+            _ -> lifecycle.repairFiles()),
         List.of(
-            whileReplicated(mender::checkFrames),
+            whileReplicated(repairer::checkFrames),
             lifecycle::checkLog,
             pace -> setup.spareRecords().check(pace, disk),
             whileReplicated(values::checkAll),

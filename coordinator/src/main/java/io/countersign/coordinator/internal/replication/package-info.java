@@ -26,8 +26,8 @@
  *   <li><b>Ratis.</b> {@code RaftMember} runs it. {@code RaftTransport} sends its calls, and {@code
  *       RaftCalls} checks those that arrive.
  *   <li><b>Damage.</b> The {@code Scrubber} reads all files in the background. {@code
- *       JournalMender}, {@code CheckedValues}, {@code ArchiveCheck}, {@code SpareRecords} and
- *       {@code KeptVotes} each mend one kind, and {@code RaftLogCheck} finds a log that is beyond
+ *       JournalRepairer}, {@code CheckedValues}, {@code ArchiveCheck}, {@code SpareRecords} and
+ *       {@code KeptVotes} each repair one kind, and {@code RaftLogCheck} finds a log that is beyond
  *       that. {@code DiskHealth} watches the free space.
  *   <li><b>Beside the log.</b> {@code GroupRecords} spreads configuration records, and {@code
  *       GroupArchiving} moves old data out of every replica.

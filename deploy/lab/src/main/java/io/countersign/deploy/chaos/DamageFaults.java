@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * The faults of a failing disk that a chaos drill injects into one of several coordinators: a
- * changed byte or a lost file, of any kind that the coordinator must mend by itself.
+ * changed byte or a lost file, of any kind that the coordinator must repair by itself.
  */
 final class DamageFaults {
   /**

@@ -153,9 +153,9 @@ final class DrillEnvironment implements Closeable {
             replicas::full,
             "full-election",
             replicas::fullElection,
-            "full-mending",
-            replicas::fullMending));
-    if (Stream.of("journal-full", "full-election", "full-mending").anyMatch(faults::has)) {
+            "full-repair",
+            replicas::fullRepair));
+    if (Stream.of("journal-full", "full-election", "full-repair").anyMatch(faults::has)) {
       replicas.mountJournals();
     }
   }

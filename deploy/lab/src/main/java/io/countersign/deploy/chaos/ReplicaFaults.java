@@ -28,7 +28,7 @@ final class ReplicaFaults {
   /** An election begins within this time of the leader's death. */
   private static final int ELECTION_MILLIS = 3000;
 
-  private static final Duration MENDING_BEGINS = Duration.ofSeconds(30);
+  private static final Duration REPAIR_BEGINS = Duration.ofSeconds(30);
 
   private final RingFolder ring;
   private final Path work;
@@ -85,17 +85,17 @@ final class ReplicaFaults {
   }
 
   /** Damages the coordinator's journal, and fills its disk while it writes the journal anew. */
-  ActiveFault fullMending(String node, Random random) throws IOException, InterruptedException {
+  ActiveFault fullRepair(String node, Random random) throws IOException, InterruptedException {
     NodeProcess process = stop(node);
     DamageFaults.changeByte(journal(node).path().resolve(FileJournalStore.NAME), random);
     process.release();
-    long end = System.nanoTime() + MENDING_BEGINS.toNanos();
+    long end = System.nanoTime() + REPAIR_BEGINS.toNanos();
     while (Files.notExists(journal(node).raft().resolve("copy")) && System.nanoTime() < end) {
       TimeUnit.MILLISECONDS.sleep(2);
     }
     return new ActiveFault(
         List.of(node),
-        "a damaged journal, and a full disk while it is mended",
+        "a damaged journal, and a full disk while it is repaired",
         DiskFaults.fill(journal(node).path()));
   }
 

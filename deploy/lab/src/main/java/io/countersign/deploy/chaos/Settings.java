@@ -52,7 +52,7 @@ public record Settings(
           "changed-byte",
           "lost-file",
           "full-election",
-          "full-mending");
+          "full-repair");
 
   /** All fault kinds, in display order. */
   public static final List<String> KINDS =

@@ -33,7 +33,7 @@ final class Recoveries {
           Map.entry("io-error", Set.of(74)),
           Map.entry("journal-full", Set.of(74)),
           Map.entry("full-election", Set.of(KILLED, 74)),
-          Map.entry("full-mending", Set.of(KILLED, 74)),
+          Map.entry("full-repair", Set.of(KILLED, 74)),
           Map.entry("changed-byte", Set.of(KILLED)),
           Map.entry("lost-file", Set.of(KILLED)),
           Map.entry("torn-write", Set.of(KILLED)),

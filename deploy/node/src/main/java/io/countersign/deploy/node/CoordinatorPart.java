@@ -344,7 +344,7 @@ final class CoordinatorPart implements NodePart {
             failed -> {
               if (storage instanceof GroupStorage && Failures.isCorruptJournal(failed.getCause())) {
                 throw new NodeStopException(
-                    NodeExit.STANDBY, "this coordinator restarts to mend its journal", null);
+                    NodeExit.STANDBY, "this coordinator restarts to repair its journal", null);
               }
               if (failed.getCause() instanceof NodeStopException stop) {
                 throw stop;

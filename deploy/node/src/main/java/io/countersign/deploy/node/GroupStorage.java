@@ -68,7 +68,7 @@ final class GroupStorage implements CoordinatorStorage {
   }
 
   /**
-   * Mends a coordinator's damaged configuration records from its spares, before they are loaded.
+   * Repairs a coordinator's damaged configuration records from its spares, before they are loaded.
    */
   static void restoreRecords(NodeConfig node) {
     if (node.part() instanceof NodeConfig.CoordinatorPart coordinator) {

@@ -73,7 +73,7 @@ public record CoordinatorReport(
     public static final String JOINING = "joining";
 
     /** It has no vote until it has replaced its damaged journal by another voter's. */
-    public static final String MENDING = "mending";
+    public static final String REPAIRING = "repairing";
 
     /** It has no vote until its disk has room. */
     public static final String FULL = "full";
@@ -102,7 +102,7 @@ public record CoordinatorReport(
 
     /** Returns true if it has kept its place in the group, and will vote again without a leader. */
     public boolean isSuspended() {
-      return is(MENDING) || is(FULL);
+      return is(REPAIRING) || is(FULL);
     }
 
     public boolean couldServe() {

@@ -5,9 +5,9 @@ package io.countersign.coordinator.internal.assessment.facts;
  * means that there is no such problem.
  *
  * @param lowRoom why it has too little free space for new requests
- * @param unmended a damaged file of which it has found no good copy
+ * @param unrepaired a damaged file of which it has found no good copy
  * @param lastDamage the latest damage that it has set aside, until its operator deletes that
  */
-public record DiskReport(String lowRoom, String unmended, String lastDamage) {
+public record DiskReport(String lowRoom, String unrepaired, String lastDamage) {
   public static final DiskReport NONE = new DiskReport("", "", "");
 }

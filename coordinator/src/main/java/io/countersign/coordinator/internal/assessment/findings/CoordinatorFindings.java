@@ -269,7 +269,7 @@ public record CoordinatorFindings(
   private boolean regainsMajority() {
     List<String> withId = report.names(one -> one.votes() || one.isSuspended());
     return 2 * withId.size() > report.members().size()
-        && withId.size() > report.names(one -> one.is(Member.MENDING)).size();
+        && withId.size() > report.names(one -> one.is(Member.REPAIRING)).size();
   }
 
   /** Returns the steps that start a new group from the newest journal that is left. */
@@ -281,7 +281,7 @@ public record CoordinatorFindings(
             .max(Comparator.comparing(Member::votes).thenComparingLong(Member::committed))
             .map(Member::name);
     List<Step> steps = new ArrayList<>();
-    if (newest.isEmpty() && !report.names(one -> one.is(Member.MENDING)).isEmpty()) {
+    if (newest.isEmpty() && !report.names(one -> one.is(Member.REPAIRING)).isEmpty()) {
       steps.add(
           Step.byHand(
               "if every journal is damaged, first restore the coordinator with the newest backup, as docs/operate/recovery.md#restore says"));

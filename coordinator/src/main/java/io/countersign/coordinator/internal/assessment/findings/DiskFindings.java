@@ -21,13 +21,13 @@ record DiskFindings(Member member) {
     if (member.is(Member.FULL) || !disk.lowRoom().isEmpty()) {
       found.add(lacksRoom());
     }
-    if (member.is(Member.MENDING)) {
-      found.add(mending());
+    if (member.is(Member.REPAIRING)) {
+      found.add(repairing());
     } else if (member.votes() && !disk.lastDamage().isEmpty()) {
-      found.add(mended());
+      found.add(repaired());
     }
-    if (!disk.unmended().isEmpty()) {
-      found.add(unmended());
+    if (!disk.unrepaired().isEmpty()) {
+      found.add(unrepaired());
     }
     return found;
   }
@@ -45,9 +45,9 @@ record DiskFindings(Member member) {
             "free some space on that disk, such as journal/set-aside or old archives; it then goes on by itself"));
   }
 
-  private Finding mending() {
+  private Finding repairing() {
     return finding(
-        FindingCause.COORDINATOR_MENDING,
+        FindingCause.COORDINATOR_REPAIRING,
         State.NEEDS_STEP,
         "has a damaged journal, and no vote until it has copied another's, which it does by itself"
             + Wording.aside(member.detail()),
@@ -58,20 +58,20 @@ record DiskFindings(Member member) {
             .onlyIf("all run, none serves, and the copy keeps failing"));
   }
 
-  private Finding mended() {
+  private Finding repaired() {
     return finding(
-        FindingCause.COORDINATOR_MENDED,
+        FindingCause.COORDINATOR_REPAIRED,
         State.ADVICE,
-        "has mended damage on its disk" + Wording.aside(member.disk().lastDamage()),
+        "has repaired damage on its disk" + Wording.aside(member.disk().lastDamage()),
         repair(
             "check or replace that disk, since it may fail again; then delete journal/set-aside in the coordinator's directory"));
   }
 
-  private Finding unmended() {
+  private Finding unrepaired() {
     return finding(
         FindingCause.COORDINATOR_DAMAGED,
         State.NEEDS_STEP,
-        "has found no good copy of its damaged " + member.disk().unmended(),
+        "has found no good copy of its damaged " + member.disk().unrepaired(),
         repair(
             "start the other coordinators; if none has a good copy, take that file from a backup, or move it away if it is an archive"));
   }

@@ -96,7 +96,7 @@ class SiteLossIT {
   @CsvSource({
     "silent, coordinator-down",
     "joining, coordinator-joining",
-    "mending, coordinator-mending",
+    "repairing, coordinator-repairing",
     "full, coordinator-disk-full",
     "behind, coordinator-lagging",
     "unready, coordinator-unready",
@@ -119,11 +119,11 @@ class SiteLossIT {
   @CsvSource({
     "9 MiB free, '', '', coordinator-disk-full, false",
     "'', ca/key/crl, '', coordinator-damaged, false",
-    "'', '', ca/key/crl was lost, coordinator-mended, true"
+    "'', '', ca/key/crl was lost, coordinator-repaired, true"
   })
   void aVotersDiskIsReported(
-      String room, String unmended, String last, String cause, boolean good) {
-    Member par = new Member(PAR, Member.READY, 7, "", "", new DiskReport(room, unmended, last));
+      String room, String unrepaired, String last, String cause, boolean good) {
+    Member par = new Member(PAR, Member.READY, 7, "", "", new DiskReport(room, unrepaired, last));
     List<Member> members = List.of(member(FRA, "serving"), member(AMS, "ready"), par);
     Assessment found =
         Assessment.of(

@@ -86,7 +86,7 @@ final class DrillChaosCommand implements Callable<Integer> {
           "Faults to inject: kill, pause, clock, deaf, cut, split, loss, delay, disk-full,"
               + " io-error, slow-disk, power-cut, old-disk, refresh, reshare, revoke, replace-card, restore,"
               + " stale-restore; with several coordinators also one-way, journal-full, torn-write, wipe,"
-              + " old-journal, kill-all, changed-byte, lost-file, full-election, full-mending (default: all).")
+              + " old-journal, kill-all, changed-byte, lost-file, full-election, full-repair (default: all).")
   private List<String> kinds = Settings.KINDS;
 
   @Option(

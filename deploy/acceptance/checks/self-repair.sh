@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Three coordinators, each in its own process and with its own disk. Each kind of file is damaged, on the serving one and on a standby.
-# The ring goes on, the coordinator mends itself, and status says so. Then all disks fill during an election. Needs root.
+# The ring goes on, the coordinator repairs itself, and status says so. Then all disks fill during an election. Needs root.
 [ -n "${OWN_MOUNTS:-}" ] || OWN_MOUNTS=1 exec unshare --mount bash "$0" "$@"
 # shellcheck source=deploy/acceptance/scenarios/library.sh
 . "$(dirname "$0")/../scenarios/library.sh"
@@ -57,8 +57,8 @@ damage() {
     basename "$file" >>damaged
   done
 }
-# mends ROLE GLOB...: the role is serving or standby.
-mends() {
+# repairs ROLE GLOB...: the role is serving or standby.
+repairs() {
   local name file
   name=$($1)
   : >damaged
@@ -67,28 +67,28 @@ mends() {
   [ "$1" = standby ] || revokes
   while read -r file; do eventually grep -rqF --include damage.txt "${file%%_*}" "$nodes/$name/journal/set-aside"; done <damaged
   [ "$1" = serving ] || revokes
-  eventually reports coordinator-mended "$name"
+  eventually reports coordinator-repaired "$name"
   eventually can_fail_over "${coordinators[@]}"
   rm -r "$nodes/$name/journal/set-aside"
   eventually is_good
-  say "$name ($1) mended $(xargs <damaged), $SECONDS s"
+  say "$name ($1) repaired $(xargs <damaged), $SECONDS s"
 }
 for role in serving standby; do
-  mends $role 'journal/ca/*/crl' 'records/*.jws' journal/raft/{votes,member.json} 'journal/raft/ratis/*/current/raft-meta.conf'
-  mends $role journal/events.journal
-  mends $role 'journal/raft/ratis/*/current/log_inprogress_*'
+  repairs $role 'journal/ca/*/crl' 'records/*.jws' journal/raft/{votes,member.json} 'journal/raft/ratis/*/current/raft-meta.conf'
+  repairs $role journal/events.journal
+  repairs $role 'journal/raft/ratis/*/current/log_inprogress_*'
 done
 
 # Without the room to copy a journal, it stays damaged for as long as the check needs.
 name=$(standby)
 fallocate -l 200M "$nodes/$name/journal/filler"
 change_byte "$nodes/$name/journal/events.journal"
-eventually reports coordinator-mending "$name"
+eventually reports coordinator-repairing "$name"
 must cs status
 has said "$name  *has no vote" 'next loss can stop the ring' 'free some space'
 says '[1-9]*' "$name" cs doctor
 rm "$nodes/$name/journal/filler"
-eventually reports coordinator-mended "$name"
+eventually reports coordinator-repaired "$name"
 rm -r "$nodes/$name/journal/set-aside"
 eventually is_good
 

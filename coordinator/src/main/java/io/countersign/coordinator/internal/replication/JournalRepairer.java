@@ -15,11 +15,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds damage in a member's journal of events, and replaces that file by another voter's. The
  * member keeps its id, its votes and its log, which it replays from its checkpoint afterwards. So
- * mending needs one sound voter and no majority, and two members can mend at once. The member runs
- * no Raft server meanwhile, so it casts no vote.
+ * repairing needs one sound voter and no majority, and two members can repair at once. The member
+ * runs no Raft server meanwhile, so it casts no vote.
  */
-final class JournalMender implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(JournalMender.class);
+final class JournalRepairer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(JournalRepairer.class);
 
   private final CoordinatorGroup.Setup setup;
   private final MemberFolder folder;
@@ -28,7 +28,7 @@ final class JournalMender implements AutoCloseable {
   /** The coordinator that it copies from, or an empty string. */
   private volatile String source = "";
 
-  JournalMender(CoordinatorGroup.Setup setup, Executor threads) {
+  JournalRepairer(CoordinatorGroup.Setup setup, Executor threads) {
     this.setup = setup;
     this.folder = setup.folder();
     this.copies =
@@ -57,17 +57,17 @@ final class JournalMender implements AutoCloseable {
         pace.afterReading(frame.get().length);
       }
     } catch (JournalDamaged reported) {
-      // The member stops, and mends it.
+      // The member stops, and repairs it.
     }
   }
 
-  /** Returns what keeps it from mending, or an empty string. */
+  /** Returns what keeps it from repairing, or an empty string. */
   String problem() {
     return source.isEmpty() ? "no coordinator with a sound journal answers" : copies.problem();
   }
 
   /**
-   * Goes on mending for a moment, and returns true once the journal is replaced.
+   * Goes on repairing for a moment, and returns true once the journal is replaced.
    *
    * @param sources the voters, the best one first. After a failure, it tries the next
    */
@@ -95,7 +95,7 @@ final class JournalMender implements AutoCloseable {
     long bytes = setup.replica().journal().length();
     folder.save(new MemberFolder.Checkpoint(1, checkpoint.term(), checkpoint.index(), bytes));
     folder.clearDamage();
-    LOG.warn("this coordinator has mended its journal from that of {}", source);
+    LOG.warn("this coordinator has repaired its journal from that of {}", source);
     source = "";
     return true;
   }

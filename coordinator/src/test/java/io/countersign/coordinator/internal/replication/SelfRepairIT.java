@@ -32,8 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Three members with real files, of which the test damages some. Nothing else mends them. */
-class SelfMendingIT {
+/** Three members with real files, of which the test damages some. Nothing else repairs them. */
+class SelfRepairIT {
   private static final byte[] CRL = "a list of revocations".getBytes(StandardCharsets.UTF_8);
   private static final long MIB = 1 << 20;
 
@@ -129,7 +129,7 @@ class SelfMendingIT {
       assertThat(node.recordFile(0)).hasContent(TestGroup.RING.text());
       assertThat(JournalArchive.persistenceIds(node.file("", "archive-"), ""))
           .containsExactly(request(0));
-      assertThat(node.group.status().disk().unmended()).isEmpty();
+      assertThat(node.group.status().disk().unrepaired()).isEmpty();
     }
     return serving;
   }
@@ -137,7 +137,7 @@ class SelfMendingIT {
   /**
    * Waits until a member reports new damage and votes again, while the others are willing to serve.
    */
-  private void awaitMended(Node victim, String earlier) throws IOException {
+  private void awaitRepaired(Node victim, String earlier) throws IOException {
     all.await(() -> {
       all.nodes.forEach(node -> node.group.setWilling(true));
       return !victim.group.status().disk().lastDamage().equals(earlier)
@@ -151,7 +151,7 @@ class SelfMendingIT {
     String id = victim.id();
     Path file = stored.finder.in(victim);
     harm.strike(file);
-    awaitMended(victim, earlier);
+    awaitRepaired(victim, earlier);
     if (stored != Stored.LOG) {
       all.await(() -> Files.exists(file));
       assertThat(victim.group.status().disk().lastDamage()).contains(file.getFileName().toString());
@@ -164,7 +164,7 @@ class SelfMendingIT {
   }
 
   @Test
-  void theLeaderMendsAChangedByteInEachKindOfFile() throws IOException {
+  void theLeaderRepairsAChangedByteInEachKindOfFile() throws IOException {
     harmEach(/* leader= */ true, Harm.CHANGED);
   }
 
@@ -186,7 +186,7 @@ class SelfMendingIT {
   @Tag("slow")
   @ParameterizedTest
   @EnumSource
-  void aMemberMendsWhatWasDamagedWhileItWasOff(Harm harm) throws IOException {
+  void aMemberRepairsWhatWasDamagedWhileItWasOff(Harm harm) throws IOException {
     Node serving = startWithData();
     for (Stored stored : Stored.values()) {
       Node victim = all.other(serving);
@@ -215,7 +215,7 @@ class SelfMendingIT {
   }
 
   @Test
-  void aReadMendsAValueAtOnceAndTwoEqualFaultsDoNotOutvoteItsChecksum() throws IOException {
+  void aReadRepairsAValueAtOnceAndTwoEqualFaultsDoNotOutvoteItsChecksum() throws IOException {
     all.scrubInterval = Duration.ofDays(1);
     Node serving = all.startAll();
     serving.group.caWriter().put("key", "crl", CRL);
@@ -227,11 +227,11 @@ class SelfMendingIT {
 
     sound.cut = true;
     assertThat(serving.group.caReader().read("key", "crl").orElseThrow()).isNotEqualTo(CRL);
-    assertThat(serving.group.status().disk().unmended()).isEqualTo("ca/key/crl");
+    assertThat(serving.group.status().disk().unrepaired()).isEqualTo("ca/key/crl");
 
     sound.cut = false;
     assertThat(serving.group.caReader().read("key", "crl").orElseThrow()).isEqualTo(CRL);
-    assertThat(serving.group.status().disk().unmended()).isEmpty();
+    assertThat(serving.group.status().disk().unrepaired()).isEmpty();
     assertThat(serving.file(MemberFolder.SET_ASIDE, "crl"))
         .hasSameBinaryContentAs(Stored.VALUE.finder.in(second));
 
@@ -240,7 +240,7 @@ class SelfMendingIT {
       node.replica.values().write("key", "crl", new byte[] {2});
     }
     assertThat(serving.group.caReader().read("key", "crl").orElseThrow()).containsExactly(2);
-    assertThat(serving.group.status().disk().unmended()).isEmpty();
+    assertThat(serving.group.status().disk().unrepaired()).isEmpty();
   }
 
   @Test
@@ -262,7 +262,7 @@ class SelfMendingIT {
     for (Node node : damaged) {
       all.await(
           () -> node.group.status().problem().contains("no coordinator with a sound journal"));
-      assertThat(node.group.status().stage()).isEqualTo(Stage.MENDING);
+      assertThat(node.group.status().stage()).isEqualTo(Stage.REPAIRING);
       assertThatThrownBy(() -> node.group.answer(sound.name, PeerCall.VOTE, new byte[0]))
           .hasMessageContaining("not in the group");
     }
@@ -288,7 +288,7 @@ class SelfMendingIT {
     Harm.LOST.strike(Stored.VALUE.finder.in(leader));
     wiped.start();
 
-    awaitMended(leader, "");
+    awaitRepaired(leader, "");
     all.awaitVoters();
 
     assertThat(wiped.journal.size()).isEqualTo(requests);
