@@ -143,9 +143,12 @@ final class KeptVotes {
       return;
     }
     adoptNewerVoters();
-    if (!readVote().equals(Optional.of(kept.vote()))) {
+    Optional<Vote> vote = readVote();
+    if (!vote.equals(Optional.of(kept.vote()))) {
       String text = "%s=%d\n%s=%s\n".formatted(TERM, kept.term(), VOTED_FOR, kept.votedFor());
-      restore(ratisVote, text.getBytes(StandardCharsets.UTF_8), /* damaged= */ true);
+      // An earlier vote is what a crash leaves between this file's write and Ratis's.
+      boolean damaged = vote.filter(kept.vote()::isAfter).isEmpty();
+      restore(ratisVote, text.getBytes(StandardCharsets.UTF_8), damaged);
     }
     Optional<LogEntryProto> voters = parse(kept.voters().toByteArray());
     Optional<LogEntryProto> stored = readVoters();

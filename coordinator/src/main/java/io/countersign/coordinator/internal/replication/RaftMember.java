@@ -193,10 +193,12 @@ final class RaftMember implements AutoCloseable {
   void repairFiles(MemberFolder folder) throws IOException {
     folder.repair(folder.identityFile(), identity);
     machine.repairCheckpoint();
-    // Ratis holds this lock while it stores a vote.
+    // Ratis holds this lock while it stores a vote, except for a candidate's vote for itself.
     synchronized (division) {
-      keepVote();
-      votes.repair();
+      if (!division.getInfo().isCandidate()) {
+        keepVote();
+        votes.repair();
+      }
     }
     long committed = committed();
     sync();
