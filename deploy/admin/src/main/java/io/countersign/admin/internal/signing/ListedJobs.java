@@ -219,7 +219,8 @@ final class ListedJobs {
       DocumentSource source = new DocumentSource(item.input().toAbsolutePath().toString());
       Document read = RawJob.read(source, key.record(), algorithm);
       ToBeSigned bytes =
-          RawJob.toBeSigned(key, source.name(), read, algorithm, read.size() <= ENCLOSED_BYTES);
+          RawJob.toBeSigned(
+              session.ring(), key, source.name(), read, algorithm, read.size() <= ENCLOSED_BYTES);
       if (files.list().signedPaths()) {
         bytes =
             bytes.withSubject(

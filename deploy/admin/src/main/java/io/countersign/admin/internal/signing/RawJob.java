@@ -15,6 +15,7 @@ import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.text.Causes;
@@ -92,14 +93,22 @@ public record RawJob(
   }
 
   /**
-   * @param enclose false to send only the digest, if the key allows it
+   * Returns what a request carries of a document: its digest, and its content if that is sent too.
+   *
+   * @param enclose false to send only the digest, unless the key or its approvals need the content
    */
   public static ToBeSigned toBeSigned(
-      Ring.KeySet key, String name, Document read, SignatureAlgorithm algorithm, boolean enclose) {
+      Ring ring,
+      Ring.KeySet key,
+      String name,
+      Document read,
+      SignatureAlgorithm algorithm,
+      boolean enclose) {
     String purpose = SigningRule.purposeFor(key.record(), read.content());
     boolean needed =
         !KeyType.of(key).signsDigest()
-            || !(RequestKind.of(purpose) == RequestKind.DOCUMENT && key.record().signsAnything());
+            || !(RequestKind.of(purpose) == RequestKind.DOCUMENT && key.record().signsAnything())
+            || comparesDigests(ring, key);
     ToBeSigned bytes =
         new ToBeSigned(
             name,
@@ -111,6 +120,17 @@ public record RawJob(
     return RawSubject.of(name, algorithm, read.size(), read.digests())
         .map(bytes::withSubject)
         .orElse(bytes);
+  }
+
+  /**
+   * Returns true if an approval without a comparison counts only for an enclosed file. Approvers of
+   * a batch of small files are not asked to compare, so an entry sent as a digest would never be
+   * signed.
+   */
+  private static boolean comparesDigests(Ring ring, Ring.KeySet key) {
+    return FileLimits.of(ring.policy().limits(key.name()))
+        .filter(limits -> limits.compare() == FileLimits.Compare.DIGESTS)
+        .isPresent();
   }
 
   @Override

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.internal.file.DocumentSource;
+import io.countersign.client.ToBeSigned;
 import io.countersign.deploy.client.Document;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.testing.FurtherKey;
+import io.countersign.protocol.testing.TestLimits;
+import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.wire.Wire;
@@ -17,7 +20,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a document is read only if its key can sign one of that size. */
+/** Tests how much of a document is read and sent for a raw signature. */
 class RawJobTest {
   private static final Ring RING = TestRing.shared(2, 3).ring();
   private static final KeyRecord ED25519 =
@@ -55,5 +58,26 @@ class RawJobTest {
 
     assertThat(read(RING.key(TestRing.MAIN).orElseThrow().record(), large).size()).isEqualTo(large);
     assertThatThrownBy(() -> read(ca, large)).hasMessageContaining("devices can inspect");
+  }
+
+  @Test
+  void aFileOfABatchIsEnclosedIfApproversWouldOtherwiseHaveToCompareIt() throws IOException {
+    assertThat(inBatch("format=raw compare=digests").content()).isPresent();
+    assertThat(inBatch("format=raw compare=always").content()).isEmpty();
+    assertThat(inBatch("format=raw compare=optional").content()).isEmpty();
+  }
+
+  private ToBeSigned inBatch(String limits) throws IOException {
+    TestRing made = TestRing.of(2, 3);
+    Ring ring = made.ring().snapshot();
+    TestLimits.limit(new TestPeople(made), ring, limits);
+    Ring.KeySet key = ring.key(TestRing.MAIN).orElseThrow();
+    return RawJob.toBeSigned(
+        ring,
+        key,
+        "app",
+        read(key.record(), Wire.MAX_CONTENT),
+        SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA512,
+        /* enclose= */ false);
   }
 }

@@ -366,7 +366,7 @@ public final class SignCommand implements PlainCommand {
             ? digest.document(algorithm).orElseThrow()
             : RawJob.read(source, keySet.record(), algorithm);
     ToBeSigned document =
-        RawJob.toBeSigned(keySet, name(source), read, algorithm, files.size() < 2);
+        RawJob.toBeSigned(session.ring(), keySet, name(source), read, algorithm, files.size() < 2);
     return new RawJob(session, key, source.argument(), document, target).rereading(source);
   }
 
