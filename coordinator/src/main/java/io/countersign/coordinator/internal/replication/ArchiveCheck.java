@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads a coordinator's archives of requests and certificates, and replaces a damaged one by
- * another coordinator's. An archive carries its own checksums. One that is missing is no damage,
+ * another coordinator's. An archive carries its own checksums. A missing archive is not damage,
  * because operators move old archives away.
  */
 record ArchiveCheck(PeerFiles peers, DiskHealth disk) implements Scrubber.Check {
@@ -89,7 +89,9 @@ record ArchiveCheck(PeerFiles peers, DiskHealth disk) implements Scrubber.Check 
     }
   }
 
-  /** Downloads a peer's copy. Returns false if the peer has none, is silent, or it does not fit. */
+  /**
+   * Downloads a peer's copy. Returns false if the download fails or the disk has no room for it.
+   */
   private boolean download(String peer, String path, Path copy) throws IOException {
     long room = FreeSpace.of(peers.journal()) - CopyReceiver.RESERVE_BYTES;
     try (FileChannel file =

@@ -34,7 +34,7 @@ final class DiskHealth {
   private volatile String lowRoom = "";
   private volatile String lastDamage = "";
 
-  /** Measures the free bytes beside a file. */
+  /** Measures the free bytes on a path's file system. */
   @FunctionalInterface
   interface Gauge {
     long freeBytes(Path path) throws IOException;
@@ -85,7 +85,7 @@ final class DiskHealth {
     return List.copyOf(unrepaired);
   }
 
-  /** Returns the state at the last refresh. Of several damaged files, it names the first. */
+  /** Returns the space and damage as of the last refresh, and the first unrepaired file. */
   DiskReport report() {
     return new DiskReport(lowRoom, unrepaired.stream().findFirst().orElse(""), lastDamage);
   }

@@ -35,7 +35,7 @@ final class Scrubber implements AutoCloseable {
    */
   private static final Duration BUSY_STEP_PAUSE = Duration.ofSeconds(1);
 
-  /** The rest after a pass, for each of its steps. */
+  /** The idle time after a pass, for each step that it read. */
   private static final Duration REST_PER_STEP = Duration.ofSeconds(1);
 
   private final Duration interval;
@@ -45,7 +45,7 @@ final class Scrubber implements AutoCloseable {
   private final CountDownLatch closing = new CountDownLatch(1);
   private final Thread thread = DaemonThreads.create("coordinator-scrubber", this::run);
 
-  /** The bytes that the current pass has read, or the last one while it rests. */
+  /** The bytes read in the current or most recent pass. */
   private long passBytes;
 
   private long lastJournalLength;
@@ -102,8 +102,8 @@ final class Scrubber implements AutoCloseable {
       try {
         check.run(pace);
       } catch (IOException | RuntimeException e) {
-        pause(
-            Duration.ZERO); // Ends the thread if the check failed because the scrubber is closing.
+        // Ends the thread if the check failed because the scrubber is closing.
+        pause(Duration.ZERO);
         if (!Causes.of(e).equals(lastFailure)) {
           lastFailure = Causes.of(e);
           LOG.warn("this coordinator cannot check all of its files: {}", lastFailure);

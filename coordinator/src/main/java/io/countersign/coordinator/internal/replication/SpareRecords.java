@@ -57,17 +57,22 @@ public record SpareRecords(Path journal, LongFunction<Path> files, Octets pin) {
     }
   }
 
-  /** Keeps the valid one of a record and a spare that differ. Returns false if neither is valid. */
+  /**
+   * Makes a record and its spare equal, by keeping the one whose signature verifies.
+   *
+   * @return false if both exist and neither verifies
+   */
   private boolean reconcile(
       long number, Optional<String> record, Optional<String> spare, Chain chain)
       throws IOException {
-    // A new record has no spare yet, and was verified when it was stored.
+    // A record without a spare is copied unverified: it is new, or there is nothing to choose.
     if (record.isPresent() && (spare.isEmpty() || chain.accepts(number, record.get()))) {
       write(spareFile(number), record.get());
     } else if (spare.isPresent() && chain.accepts(number, spare.get())) {
       replaceRecord(files.apply(number), record, spare.get());
     } else if (record.isEmpty()) {
-      Files.delete(spareFile(number)); // The spare no longer fits the chain of records.
+      // An invalid spare without a record repairs nothing, so the records end before it.
+      Files.delete(spareFile(number));
     } else {
       return false;
     }
@@ -118,7 +123,7 @@ public record SpareRecords(Path journal, LongFunction<Path> files, Octets pin) {
       this.records = records;
     }
 
-    /** Returns true if a text is a valid record with this number. Numbers must not go down. */
+    /** Returns true if a text is a valid record with this number. Call it in ascending order. */
     boolean accepts(long number, String text) throws IOException {
       try {
         if (number == 0) {
@@ -132,7 +137,10 @@ public record SpareRecords(Path journal, LongFunction<Path> files, Octets pin) {
       }
     }
 
-    /** Returns the ring after verifying the stored records up to this number. */
+    /**
+     * Verifies and applies the stored records up to this number, and returns the configuration that
+     * results.
+     */
     private Ring upTo(long number) throws IOException {
       Ring verified = ring == null ? Ring.pinned(stored(0), records.pin()) : ring;
       ring = verified;

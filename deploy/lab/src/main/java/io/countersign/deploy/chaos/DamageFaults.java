@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  */
 final class DamageFaults {
   /**
-   * The kinds of files, as patterns of their paths. The kind is drawn first, so that each has its
-   * turn.
+   * The kinds of files, as patterns of their paths. The kind is drawn first, so that all kinds are
+   * equally likely.
    */
   private static final List<Pattern> KINDS =
       Stream.of(
@@ -47,8 +47,8 @@ final class DamageFaults {
   private static final Duration NOTICE_TIMEOUT = Duration.ofSeconds(22);
 
   /**
-   * The further time for each MiB of journal: a busy scrubber reads and rests for a second each,
-   * and as long for the Raft log.
+   * The extra time for each MiB of journal. A busy scrubber takes 1 s to read it and then idles for
+   * 1 s, and the Raft log doubles that.
    */
   private static final Duration PER_MEBIBYTE = Duration.ofSeconds(4);
 
@@ -81,7 +81,7 @@ final class DamageFaults {
         });
   }
 
-  /** Changes a byte of a file, but not in the zeros that Ratis writes ahead. */
+  /** Changes a byte of a file, but not in the trailing zeros that Ratis preallocates. */
   static String changeByte(Path file, Random random) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     int used = bytes.length;
@@ -93,13 +93,13 @@ final class DamageFaults {
       channel.write(
           ByteBuffer.wrap(new byte[] {(byte) (bytes[at] ^ (1 + random.nextInt(255)))}), at);
     }
-    return "has another byte " + at;
+    return "has a changed byte at offset " + at;
   }
 
   /**
    * Damages a random file of a coordinator. Half of the time the coordinator is killed first, and
-   * otherwise it is only paused meanwhile. The fault lasts until the coordinator has noticed it, so
-   * that no second coordinator is damaged before that.
+   * otherwise it is only paused meanwhile. The fault lasts until the coordinator has noticed it or
+   * a timeout passes, so that no second coordinator is damaged meanwhile.
    */
   private ActiveFault harm(String node, Random random, Harm harm)
       throws IOException, InterruptedException {
@@ -112,7 +112,7 @@ final class DamageFaults {
     PrivateFiles.deleteTree(journal.setAside());
     String path = anyFile(folder.path(), random);
     if (killed) {
-      process.hold();
+      process.hold(); // Keeps it from being restarted until the file is damaged.
       process.kill();
     }
     String how = harm.strike(folder.path().resolve(path));
