@@ -1,5 +1,7 @@
 package io.countersign.deploy;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -159,6 +161,20 @@ class ArchitectureIT {
             .areAssignableTo(FileStore.class)
             .orShould()
             .callMethod(Files.class, "getFileStore", Path.class));
+  }
+
+  /** The units of systemd forbid that system call, and no test in a JVM would notice. */
+  @Test
+  void noNodeCreatesASymbolicLink() {
+    check(
+        noClasses()
+            .that()
+            .resideOutsideOfPackages(
+                "io.countersign.admin..",
+                "io.countersign.deploy.local..",
+                "io.countersign.deploy.doctor..")
+            .should()
+            .callMethodWhere(target(name("createSymbolicLink"))));
   }
 
   /** The steps and table look-ups of that method follow the scalar's digits. */

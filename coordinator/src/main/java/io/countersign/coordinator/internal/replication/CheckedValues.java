@@ -4,17 +4,17 @@ import io.countersign.coordinator.internal.ca.CaStorage;
 import io.countersign.coordinator.internal.ca.ReplicatedCaStorage;
 import io.countersign.coordinator.journal.internal.JournalFrames;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.NotLinkException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -30,9 +30,8 @@ import org.slf4j.LoggerFactory;
  * changed or lost first fetches a good copy from another coordinator, so its caller notices
  * nothing. Thread-safe.
  *
- * <p>A checksum is the target of a symbolic link, which is found without an index in memory and
- * takes no block of the disk. A file without one, as after an upgrade or a copy of the whole
- * database, gets it when it is first read.
+ * <p>Each checksum has a small file of its own, which is found without an index in memory. A value
+ * without one, as after an upgrade or a copy of the whole database, gets it when it is first read.
  */
 final class CheckedValues implements CaStorage {
   private static final Logger LOG = LoggerFactory.getLogger(CheckedValues.class);
@@ -235,19 +234,20 @@ final class CheckedValues implements CaStorage {
   }
 
   private String storedChecksum(String folder, String name) throws IOException {
-    try {
-      return Files.readSymbolicLink(checksums.resolve(folder).resolve(name)).toString();
-    } catch (NoSuchFileException | NotLinkException absent) {
-      return NONE;
-    }
+    return FileTrees.read(checksums.resolve(folder).resolve(name))
+        .map(text -> new String(text, StandardCharsets.US_ASCII))
+        .orElse(NONE);
   }
 
-  /** Replaces a checksum, without syncing it. A crash may leave none, which does no harm. */
+  /**
+   * Replaces a checksum, without syncing it. A crash may leave it empty or missing, which does no
+   * harm.
+   */
   private void storeChecksum(String folder, String name, String checksum) throws IOException {
-    Path link = FileTrees.createDirectory(checksums.resolve(folder)).resolve(name);
-    Files.deleteIfExists(link);
+    Path file = FileTrees.createDirectory(checksums.resolve(folder)).resolve(name);
+    Files.deleteIfExists(file);
     if (!checksum.equals(NONE)) {
-      Files.createSymbolicLink(link, Path.of(checksum));
+      Files.writeString(Files.createFile(file, FileAccess.privateFile(file)), checksum);
     }
   }
 
@@ -270,9 +270,9 @@ final class CheckedValues implements CaStorage {
   void forEachKnownName(String folder, NameAction action) throws IOException {
     files.forEachName(folder, action);
     if (Files.isDirectory(checksums.resolve(folder))) {
-      try (DirectoryStream<Path> links = Files.newDirectoryStream(checksums.resolve(folder))) {
-        for (Path link : links) {
-          String name = String.valueOf(link.getFileName());
+      try (DirectoryStream<Path> stored = Files.newDirectoryStream(checksums.resolve(folder))) {
+        for (Path checksum : stored) {
+          String name = String.valueOf(checksum.getFileName());
           if (Files.notExists(replica.folder().resolve(path(folder, name)))) {
             action.accept(name);
           }
