@@ -162,7 +162,7 @@ record AcmeGate(ApprovalPolicy inner, Validator validator) implements ApprovalPo
       case CSR, ADMIN ->
           unless(administrator, "only a requester of the admin key may ask an ACME key for this");
       case OCSP, UNLOCK -> Optional.empty();
-      case GRANT, DOCUMENT, SSH, TIMESTAMP, CMS, JWS, LICENCE, UNWRAP, UNKNOWN ->
+      case GRANT, DOCUMENT, SSH, TIMESTAMP, CMS, JWS, LICENCE, SLICE, UNWRAP, UNKNOWN ->
           Optional.of("an ACME key signs nothing of purpose " + request.purpose());
     };
   }

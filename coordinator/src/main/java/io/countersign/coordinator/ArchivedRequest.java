@@ -15,8 +15,10 @@ import io.countersign.coordinator.internal.request.TransientState;
 import io.countersign.coordinator.internal.retention.ArchiveBatch;
 import io.countersign.coordinator.journal.FileJournalStore;
 import io.countersign.coordinator.journal.JournalArchive;
+import io.countersign.coordinator.journal.internal.EventSource;
 import io.countersign.coordinator.journal.internal.OfflineActorSystem;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.RecordTaker;
@@ -27,7 +29,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
@@ -43,9 +47,39 @@ public final class ArchivedRequest {
    * @throws IOException if the file is not a journal, is damaged or cannot be read
    */
   public static List<String> ids(Path journal, String prefix) throws IOException {
-    return JournalArchive.persistenceIds(journal, RequestDirectory.PREFIX + prefix).stream()
-        .map(id -> id.substring(RequestDirectory.PREFIX.length()))
-        .toList();
+    List<String> own =
+        JournalArchive.persistenceIds(journal, RequestDirectory.PREFIX + prefix).stream()
+            .map(id -> id.substring(RequestDirectory.PREFIX.length()))
+            .toList();
+    if (!own.isEmpty()) {
+      return own;
+    }
+    try (OfflineActorSystem system = new OfflineActorSystem()) {
+      return List.copyOf(slices(journal, prefix, new EventSerializer(system.get())).keySet());
+    }
+  }
+
+  /** Returns the ids of the slices that have an entry with this prefix, by the entry's id. */
+  private static Map<String, Octets> slices(Path journal, String prefix, EventSerializer serializer)
+      throws IOException {
+    Map<String, Octets> found = new TreeMap<>();
+    EventSource source = JournalArchive.source(journal);
+    String position = EventSource.START;
+    for (boolean more = true; more; ) {
+      EventSource.Part part = source.after(position, manifest -> manifest.startsWith("sliced/"));
+      for (EventSource.Event event : part.events()) {
+        Octets slice =
+            Octets.ofHex(event.persistenceId().substring(RequestDirectory.PREFIX.length()));
+        ((RequestEvent.Sliced) serializer.fromBinary(event.bytes(), event.manifest()))
+            .entries().stream()
+                .map(entry -> entry.sha256().hex())
+                .filter(id -> id.startsWith(prefix))
+                .forEach(id -> found.put(id, slice));
+      }
+      position = part.position();
+      more = part.more();
+    }
+    return found;
   }
 
   /**
@@ -61,17 +95,25 @@ public final class ArchivedRequest {
     try (OfflineActorSystem system = new OfflineActorSystem()) {
       EventSerializer serializer = new EventSerializer(system.get());
       RequestState stored = read(journal, id, ring, serializer);
+      if (stored.isEmpty()) {
+        stored =
+            read(
+                journal,
+                slices(journal, id.hex(), serializer).getOrDefault(id.hex(), id),
+                ring,
+                serializer);
+      }
       if (stored.signature().isEmpty()) {
         return Optional.empty();
       }
-      EvidenceFile file = EvidenceWriter.of(stored, ring, line -> "").complete(records);
+      EvidenceFile file = signature(stored, id, ring).orElseThrow().evidence().complete(records);
       Optional<MandateState.Cover> lacking =
           stored.mandate().cover().filter(cover -> cover.content().length() == 0);
       if (lacking.isEmpty()) {
         return Optional.of(file);
       }
       Octets batch = lacking.get().mandate().id();
-      return Optional.of(file.under(lacking.get().use(list(journal, batch, ring, serializer))));
+      return Optional.of(file.withList(list(journal, batch, ring, serializer)));
     }
   }
 
@@ -99,8 +141,32 @@ public final class ArchivedRequest {
             .formatted(batch.hex(), journal));
   }
 
-  /** Returns the reply for an ended request, from its events. Their type is internal. */
-  public static CoordinatorCommand.Found found(List<RequestEvent> events, Ring ring, Instant now) {
+  /**
+   * Returns the signature of an ended request, if it has one. The state's type is internal.
+   *
+   * @param id that of the request, or of an entry of its slice
+   */
+  public static Optional<ReleasedSignature> signature(RequestState stored, Octets id, Ring ring) {
+    Supplier<ReleasedEvidence> evidence = () -> EvidenceWriter.of(stored, ring, line -> "");
+    return stored
+        .signature()
+        .map(all ->
+            entry(stored.resolved(), id)
+                .map(index -> ReleasedSignature.ofEntry(stored.resolved(), all, index, evidence))
+                .orElseGet(
+                    () -> ReleasedSignature.stored(stored.resolved(), all, List.of(), evidence)));
+  }
+
+  private static Optional<Integer> entry(ResolvedRequest request, Octets id) {
+    return request
+        .slice()
+        .map(slice -> slice.entries().stream().map(Slice::id).toList().indexOf(id))
+        .filter(index -> index >= 0);
+  }
+
+  /** Returns the reply for an ended request, or an entry of its slice, from its events. */
+  public static CoordinatorCommand.Found found(
+      List<RequestEvent> events, Octets id, Ring ring, Instant now) {
     RequestState replayed = RequestState.EMPTY;
     for (RequestEvent event : events) {
       replayed = replayed.apply(event, ring);
@@ -117,13 +183,10 @@ public final class ArchivedRequest {
             /* mayAsk= */ false,
             LatencyEstimator.UNKNOWN);
     var quorum = new QuorumView(ring.snapshot(), stored, TransientState.NONE, context);
-    Supplier<ReleasedEvidence> evidence = () -> EvidenceWriter.of(stored, ring, line -> "");
+    RequestView view = new RequestViews(ring).of(stored, TransientState.NONE, quorum);
     return new CoordinatorCommand.Found(
-        new RequestViews(ring).of(stored, TransientState.NONE, quorum),
-        stored
-            .signature()
-            .map(
-                one -> ReleasedSignature.stored(resolved.key(), resolved.request(), one, evidence)),
+        entry(resolved, id).map(resolved.requests()::get).map(view::ofEntry).orElse(view),
+        signature(stored, id, ring),
         resolved.signed(),
         stored.isMandate() ? resolved.content() : Optional.empty());
   }

@@ -1,14 +1,23 @@
 package io.countersign.coordinator;
 
+import io.countersign.coordinator.internal.event.EvidenceWriter;
+import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.FrostCombiner;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.Signature;
 import io.countersign.protocol.thresholdrsa.SignatureVerifier;
+import io.countersign.protocol.thresholdrsa.SliceEntries;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * A signature that may leave the coordinator. The only way to get an instance is to verify the
@@ -27,16 +36,45 @@ public final class ReleasedSignature {
   /**
    * Verifies a signature that was read from the journal.
    *
+   * @param verified signatures that need no second verification
    * @param evidence builds the evidence on demand, on the caller's thread
    * @throws IllegalStateException if the signature does not verify, which means that the journal
    *     was altered
    */
   static ReleasedSignature stored(
-      Ring.KeySet key, SigningRequest request, Octets octets, Supplier<ReleasedEvidence> evidence) {
-    if (!key.record().unwraps() && !verifies(key, request, octets, evidence)) {
-      throw new IllegalStateException("the stored signature does not verify under " + key.name());
+      ResolvedRequest request,
+      Octets octets,
+      List<Signature> verified,
+      Supplier<ReleasedEvidence> evidence) {
+    boolean sound =
+        request.key().record().unwraps()
+            || (!verified.isEmpty()
+                && Octets.join(verified.stream().map(Signature::octets).toList()).equals(octets))
+            || (octets.length() == request.requests().size() * KeyType.signatureBytes(request.key())
+                && IntStream.range(0, request.requests().size())
+                    .allMatch(index -> verifies(request, octets, index, evidence)));
+    return ifSound(sound, request, new ReleasedSignature(octets, evidence));
+  }
+
+  /** Verifies and returns the signature of one entry of a slice, with that entry's evidence. */
+  static ReleasedSignature ofEntry(
+      ResolvedRequest slice, Octets octets, int index, Supplier<ReleasedEvidence> evidence) {
+    ReleasedEvidence any = evidence.get();
+    EvidenceFile own = EvidenceWriter.ofEntry(slice, any.file(), octets, index);
+    return ifSound(
+        verifies(slice, octets, index, () -> any),
+        slice,
+        new ReleasedSignature(
+            own.entrySignature().orElseThrow(), () -> new ReleasedEvidence(own, any.ringRecord())));
+  }
+
+  private static ReleasedSignature ifSound(
+      boolean sound, ResolvedRequest request, ReleasedSignature signature) {
+    if (!sound) {
+      throw new IllegalStateException(
+          "the stored signature does not verify under " + request.key().name());
     }
-    return new ReleasedSignature(octets, evidence);
+    return signature;
   }
 
   /**
@@ -44,7 +82,10 @@ public final class ReleasedSignature {
    * it.
    */
   private static boolean verifies(
-      Ring.KeySet key, SigningRequest request, Octets octets, Supplier<ReleasedEvidence> evidence) {
+      ResolvedRequest resolved, Octets all, int index, Supplier<ReleasedEvidence> evidence) {
+    Ring.KeySet key = resolved.key();
+    SigningRequest request = resolved.requests().get(index);
+    Octets signature = all.split(KeyType.signatureBytes(key)).get(index);
     return switch (KeyType.of(key)) {
       case RSA ->
           SignatureVerifier.verify(
@@ -53,16 +94,23 @@ public final class ReleasedSignature {
               key.publicExponent(),
               request.algorithm(),
               request.dochash(),
-              octets);
-      case ED25519 ->
-          FrostCombiner.answers(
-              key.family(Family.FROST).orElseThrow(),
-              evidence.get().file().signers().get(0).y(),
-              octets);
+              signature);
+      case ED25519 -> {
+        PublicRecord record = key.family(Family.FROST).orElseThrow();
+        Octets value = evidence.get().file().signers().getFirst().y();
+        yield resolved.slice().isEmpty()
+            ? FrostCombiner.answers(record, value, signature)
+            : SliceEntries.verified(
+                    record, SliceEntries.statedIn(value).get(index), signature, Optional.empty())
+                .isPresent();
+      }
     };
   }
 
-  /** Returns the signature: as long as the modulus (RFC 8017), or 64 bytes for Ed25519. */
+  /**
+   * Returns the signature: as long as the modulus (RFC 8017), or 64 bytes for Ed25519. Those of a
+   * slice follow one another.
+   */
   public Octets octets() {
     return octets;
   }

@@ -1,5 +1,7 @@
 package io.countersign.coordinator;
 
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import java.util.Base64;
 import java.util.List;
 
@@ -148,8 +150,34 @@ public record RequestView(
         Base64.getEncoder().encodeToString(released.octets().toByteArray()));
   }
 
+  /** Returns the view of one entry, from that of its slice, without a signature. */
+  RequestView ofEntry(SigningRequest entry) {
+    return new RequestView(
+        Slice.id(entry).hex(),
+        entry.name(),
+        key,
+        entry.alg(),
+        mode,
+        entry.digest(),
+        entry.size(),
+        requester,
+        state,
+        people,
+        devices,
+        missing,
+        canSucceed,
+        attempts,
+        signers,
+        culprits,
+        reason,
+        accepted,
+        notAfter,
+        ended,
+        "");
+  }
+
   /**
-   * Returns true if the state is final. It is not named like a getter, because the JSON property
+   * * Returns true if the state is final. It is not named like a getter, because the JSON property
    * {@code ended} is a time.
    */
   public boolean over() {

@@ -199,6 +199,7 @@ final class Wiring {
             log,
             window,
             attempts,
+            FairLimiter.ofSlices(),
             // Sign approved requests before asking for more approvals for the same requester.
             new FairLimiter(
                 limits.copiesBytes(), claim -> !attempts.isBehind(claim, limits.attemptsAtOnce())),

@@ -111,7 +111,7 @@ class EmbeddedDirectoryIT {
             TestCoordinator.await(
                 RequestHistory.get(next.system()).events("console", ended.get(0).hex()));
         CoordinatorCommand.Found archived =
-            ArchivedRequest.found(events, RING.ring(), now.instant());
+            ArchivedRequest.found(events, ended.get(0), RING.ring(), now.instant());
         assertThat(archived.view().state()).isEqualTo("signed");
         assertThat(archived.signature()).isPresent();
       }

@@ -2,11 +2,17 @@ package io.countersign.coordinator;
 
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.key.Contributions;
+import io.countersign.protocol.evidence.internal.oidc.JobFacts;
+import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.internal.node.ExcerptMessage;
 import io.countersign.protocol.internal.node.LogExcerpt;
 import io.countersign.protocol.internal.pause.PauseMessage;
@@ -21,6 +27,7 @@ import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.Hop;
+import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.KeyShare;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PartialSignature;
@@ -54,9 +61,11 @@ public final class FakeDevice {
   private final String name;
   private final SecureRandom random = new SecureRandom();
   private final Map<Octets, SessionHeader> headers = new HashMap<>();
+  private final Map<Octets, List<SessionHeader>> entries = new HashMap<>();
   private final FakeHolder holder;
   private final Map<String, String> pauses = new HashMap<>();
   private final Set<String> resumed = new HashSet<>();
+  private final Map<String, Octets> lists = new HashMap<>();
   private boolean lies;
   private int load;
   private TestResharing resharing;
@@ -133,17 +142,21 @@ public final class FakeDevice {
       return voted(m, OptionalInt.empty());
     }
     if (message instanceof DeviceProtocol.PrepareUse m) {
+      noteSlice(m);
       return voted(
           m.prepare(), Use.grantSlot(SignedRequest.again(m.use().parent()), m.use().slot()));
     }
     if (message instanceof DeviceProtocol.SignPartially m) {
-      return partial(m);
+      return entries.containsKey(m.header()) ? partials(m) : partial(m);
     }
     if (message instanceof DeviceProtocol.SignHop m) {
       return hop(m);
     }
     if (message instanceof DeviceProtocol.Prove m) {
-      return proved(m);
+      return proved(m, header(m.header()));
+    }
+    if (message instanceof DeviceProtocol.ProveEntry m) {
+      return proved(m.prove(), entries.get(m.prove().header()).get(m.entry()));
     }
     if (message instanceof DeviceProtocol.ProveHop m) {
       return provedHop(m);
@@ -234,8 +247,55 @@ public final class FakeDevice {
     }
   }
 
-  private DeviceProtocol proved(DeviceProtocol.Prove m) {
+  private void noteSlice(DeviceProtocol.PrepareUse m) {
+    SigningRequest order = SignedRequest.again(m.prepare().signedRequest());
+    if (Slice.isOrder(order)) {
+      DeviceProtocol.Plan plan = m.prepare().plan();
+      var attempt =
+          new AttemptPlan(
+              plan.attempt(),
+              SigningMode.PARALLEL,
+              new KeyId(plan.keyId()),
+              plan.epoch(),
+              plan.row(),
+              plan.signers());
+      Mandate batch =
+          Mandate.of(
+              JobFacts.unverified(m.use().parent()),
+              lists.merge(m.use().parent(), m.use().content(), (first, _) -> first));
+      entries.put(
+          m.prepare().header(),
+          Slice.of(batch, order).entries().stream()
+              .map(entry -> attempt.header(key(), entry, Slice.id(entry)))
+              .toList());
+    }
+  }
+
+  /** A liar's values are right up to the last entry. */
+  private DeviceProtocol partials(DeviceProtocol.SignPartially m) {
     SessionHeader header = header(m.header());
+    PublicRecord record = record(header, parallel(header));
+    List<Octets> values = new ArrayList<>();
+    try (KeyShare share =
+        ring.dealing(key(header).name()).share(parallel(header), index()).load(Engines.best())) {
+      for (SessionHeader entry : entries.get(m.header())) {
+        BigInteger y =
+            new PartialSigner(record, share, Engines.best(), random)
+                .partial(entry, record.encode(entry), KeyEpochs.usesOffsets(ring.ring(), record))
+                .y();
+        boolean last = entry.equals(entries.get(m.header()).getLast());
+        values.add(new PartialSignature(index(), last ? bent(record, y) : y).encode(record));
+      }
+    }
+    Octets all = Octets.join(values);
+    Octets receipt =
+        signed(
+            Contributions.receipt(header.hash(), index(), Contributions.statement(Map.of(), all)));
+    return new DeviceProtocol.PartiallySigned(
+        m.request(), m.attempt(), m.header(), index(), all, receipt);
+  }
+
+  private DeviceProtocol proved(DeviceProtocol.Prove m, SessionHeader header) {
     PublicRecord record = record(header, parallel(header));
     try (KeyShare dealt =
         ring.dealing(key(header).name()).share(parallel(header), index()).load(Engines.best())) {

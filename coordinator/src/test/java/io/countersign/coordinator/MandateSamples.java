@@ -9,6 +9,8 @@ import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Grant;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.MandateEnd;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -19,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Batches, grants and their uses, signed by a test ring's requester. They last an hour. */
 public record MandateSamples(TestRing ring, Instant now) {
@@ -71,6 +74,23 @@ public record MandateSamples(TestRing ring, Instant now) {
         Purposes.DOCUMENT, document(document), Mandate.nonce(mandate.parent().id(), unique));
   }
 
+  /** Returns the order for a slice of a batch that encloses these documents. */
+  public SignedRequest order(Mandate batch, int first, int... documents) {
+    return request(
+        RequestKind.SLICE.purpose(),
+        Slice.name(batch.parent().id(), first, documents.length),
+        content(documents),
+        Mandate.nonce(batch.parent().id(), -1L >>> (Long.SIZE - documents.length)));
+  }
+
+  /** Returns that order's content. */
+  public static Octets content(int... documents) {
+    Octets prefix = Octets.of(Slice.PREFIX.getBytes(StandardCharsets.UTF_8));
+    return Octets.join(
+        Stream.concat(Stream.of(prefix), IntStream.of(documents).mapToObj(MandateSamples::document))
+            .toList());
+  }
+
   /** Returns the requester's statement that a mandate ends. */
   public String end(Mandate mandate) {
     IdentitySigner signer = ring.identity(TestRing.REQUESTER);
@@ -86,6 +106,10 @@ public record MandateSamples(TestRing ring, Instant now) {
   }
 
   private SignedRequest request(String purpose, Octets content, String nonce) {
+    return request(purpose, purpose, content, nonce);
+  }
+
+  private SignedRequest request(String purpose, String name, Octets content, String nonce) {
     long start = now.getEpochSecond();
     IdentitySigner signer = ring.identity(TestRing.REQUESTER);
     return SignedRequest.sign(
@@ -97,7 +121,7 @@ public record MandateSamples(TestRing ring, Instant now) {
             "parallel",
             content.sha256().hex(),
             content.length(),
-            purpose,
+            name,
             SigningRequest.FORM_CONTENT,
             TestRing.REQUESTER,
             start,

@@ -1,8 +1,8 @@
 package io.countersign.coordinator;
 
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.List;
 import java.util.function.Supplier;
 
 /** Access to the verifying factory of {@link ReleasedSignature} for tests in other packages. */
@@ -10,10 +10,7 @@ public final class Releases {
   private Releases() {}
 
   public static ReleasedSignature verify(
-      Ring.KeySet key,
-      SigningRequest request,
-      Octets signature,
-      Supplier<ReleasedEvidence> evidence) {
-    return ReleasedSignature.stored(key, request, signature, evidence);
+      ResolvedRequest request, Octets signature, Supplier<ReleasedEvidence> evidence) {
+    return ReleasedSignature.stored(request, signature, List.of(), evidence);
   }
 }

@@ -70,8 +70,8 @@ record DeviceInventory(ShareLocks locks, ShareSource shares, DeviceLog log, Nonc
   }
 
   @Override
-  public Octets commit(Octets request, HeaderHash header, Octets message) {
-    return nonces.commit(request, header, message);
+  public Octets commit(Octets request, HeaderHash header, List<Octets> messages) {
+    return nonces.commit(request, header, messages);
   }
 
   @Override

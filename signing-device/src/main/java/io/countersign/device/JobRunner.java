@@ -63,9 +63,14 @@ final class JobRunner {
   /** Starts a job. Its result arrives as {@link Input.Computed}. */
   void start(Job job) {
     computing++;
-    prepared &= job instanceof Job.Partial || job instanceof Job.FrostPartial;
+    prepared &= job.id().kind() == Job.Kind.PARTIAL;
+    // A slice of an RSA key takes half a second, which a single request must not wait for.
+    Executor thread =
+        job instanceof Job.SlicePartials
+            ? Thread.ofPlatform().name("slice").daemon()::start
+            : compute;
     context.pipeToSelf(
-        CompletableFuture.supplyAsync(() -> work.run(job), compute),
+        CompletableFuture.supplyAsync(() -> work.run(job), thread),
         (outcome, failure) ->
             new Happened(
                 new Input.Computed(

@@ -2,6 +2,7 @@ package io.countersign.device;
 
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.evidence.internal.key.Contributions;
 import io.countersign.protocol.internal.ed25519.Sodium;
 import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.FrostNonces;
@@ -15,8 +16,8 @@ import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.Refusal;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,21 +42,30 @@ final class NonceBook implements AutoCloseable {
   private static final Duration PER_MEBIBYTE = Duration.ofSeconds(4);
 
   /**
-   * A coordinator's 64 attempts, and twice as many abandoned ones. A restored memory snapshot
-   * answers twice for each, and from 253 pairs on a forgery would need no search at all.
+   * The most pairs of nonces. A restored memory snapshot answers twice for each, and from 253 pairs
+   * on a forgery would need no search at all.
    */
   static final int MAX_OPEN = 192;
 
+  /**
+   * Leaves 64 pairs for single requests. A coordinator runs no more, so an older one is abandoned.
+   */
+  private static final int MAX_SLICES = 2;
+
   private static final long MAX_MESSAGE_BYTES = 24L << 20;
-  private static final int MAX_ANSWERS = 1024;
+  private static final int MAX_ANSWERS = 256;
   private static final int RETRY_MILLIS = 200;
 
   private record Open(
       HeaderHash header,
-      FrostNonces nonces,
-      Octets message,
+      List<FrostNonces> nonces,
+      List<Octets> messages,
       Duration end,
-      Set<List<DeviceProtocol.Vote>> released) {}
+      Set<List<DeviceProtocol.Vote>> released) {
+    void erase() {
+      nonces.forEach(FrostNonces::close);
+    }
+  }
 
   private record Answer(Map<Integer, Octets> commitments, Octets partial) {}
 
@@ -65,7 +75,7 @@ final class NonceBook implements AutoCloseable {
   private final Supplier<Duration> monotonic;
 
   /** By request id: a later attempt ends the earlier one. */
-  private final Map<Octets, Open> open = new HashMap<>();
+  private final Map<Octets, Open> open = new LinkedHashMap<>();
 
   private final Map<HeaderHash, Answer> answers = new LinkedHashMap<>();
   private @Nullable SecretInteger secret;
@@ -82,26 +92,37 @@ final class NonceBook implements AutoCloseable {
   }
 
   /**
-   * Draws the nonces for a new vote, and returns their commitment.
+   * Draws a pair of nonces for each message of a new vote, and returns their commitments.
    *
    * @throws RefusalException {@code busy}; {@code share} without libsodium
    */
-  synchronized Octets commit(Octets request, HeaderHash header, Octets message) {
+  synchronized Octets commit(Octets request, HeaderHash header, List<Octets> messages) {
     if (!Sodium.isUsable()) {
       throw new RefusalException(Refusal.Code.NOT_READY, "share", Sodium.MISSING);
     }
     expire();
-    Optional.ofNullable(open.remove(request)).ifPresent(earlier -> earlier.nonces().close());
-    long bytes = open.values().stream().mapToLong(one -> one.message().length()).sum();
-    if (open.size() >= MAX_OPEN || bytes + message.length() > MAX_MESSAGE_BYTES) {
+    Optional.ofNullable(open.remove(request)).ifPresent(Open::erase);
+    List<Open> slices = open.values().stream().filter(one -> one.nonces().size() > 1).toList();
+    if (messages.size() > 1 && slices.size() >= MAX_SLICES) {
+      erase(one -> one.header().equals(slices.getFirst().header()));
+    }
+    List<Octets> all = new ArrayList<>(messages);
+    open.values().forEach(one -> all.addAll(one.messages()));
+    if (all.size() > MAX_OPEN || all.stream().mapToLong(Octets::length).sum() > MAX_MESSAGE_BYTES) {
       throw new RefusalException(
           Refusal.busy("too many Ed25519 attempts wait for their votes", RETRY_MILLIS));
     }
-    FrostNonces nonces = FrostNonces.generate(engine, random, header, secret());
     Duration end =
-        monotonic.get().plus(LIFETIME).plus(PER_MEBIBYTE.multipliedBy(message.length() >> 20));
-    open.put(request, new Open(header, nonces, message, end, new HashSet<>()));
-    return nonces.commitment();
+        monotonic
+            .get()
+            .plus(LIFETIME)
+            .plus(PER_MEBIBYTE.multipliedBy(messages.getFirst().length() >> 20));
+    List<FrostNonces> nonces = new ArrayList<>();
+    open.put(request, new Open(header, nonces, messages, end, new HashSet<>()));
+    while (nonces.size() < messages.size()) {
+      nonces.add(FrostNonces.generate(engine, random, header, nonces.size(), secret()));
+    }
+    return Octets.join(nonces.stream().map(FrostNonces::commitment).toList());
   }
 
   /** Returns a value that only the identity key can compute, and that is never sent. */
@@ -134,7 +155,8 @@ final class NonceBook implements AutoCloseable {
   }
 
   /**
-   * Returns the attempt's only partial signature. A repeat with the same commitments gets it again.
+   * Returns the attempt's only partial signature, or those of a slice. A repeat with the same
+   * commitments gets the same bytes.
    *
    * @throws RefusalException {@code attempt:nonce}
    */
@@ -149,9 +171,33 @@ final class NonceBook implements AutoCloseable {
       return repeated.get();
     }
     Open taken = take(request, header);
-    Octets partial = taken.nonces().sign(record, share, commitments, taken.message());
-    remember(header, new Answer(commitments, partial));
-    return partial;
+    try {
+      Octets partial =
+          taken.nonces().size() == 1
+              ? taken
+                  .nonces()
+                  .getFirst()
+                  .sign(record, share, commitments, taken.messages().getFirst())
+              : signEntries(taken, commitments, record, share);
+      remember(header, new Answer(commitments, partial));
+      return partial;
+    } finally {
+      taken.erase();
+    }
+  }
+
+  private static Octets signEntries(
+      Open slice, Map<Integer, Octets> commitments, PublicRecord record, KeyShare share) {
+    List<Octets> partials = new ArrayList<>();
+    for (int i = 0; i < slice.nonces().size(); i++) {
+      partials.add(
+          slice
+              .nonces()
+              .get(i)
+              .signEntry(
+                  record, share, Contributions.ofEntry(commitments, i), slice.messages().get(i)));
+    }
+    return Octets.join(partials);
   }
 
   private synchronized Optional<Octets> answered(
@@ -188,7 +234,7 @@ final class NonceBook implements AutoCloseable {
   }
 
   private void erase(Predicate<Open> which) {
-    open.values().stream().filter(which).forEach(one -> one.nonces().close());
+    open.values().stream().filter(which).forEach(Open::erase);
     open.values().removeIf(which);
   }
 

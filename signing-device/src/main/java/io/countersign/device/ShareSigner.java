@@ -7,6 +7,7 @@ import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.key.Contributions;
+import io.countersign.protocol.internal.ed25519.NonceCommitment;
 import io.countersign.protocol.internal.unwrap.PartialSealing;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;
@@ -23,6 +24,9 @@ import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -129,11 +133,18 @@ final class ShareSigner {
       HeaderHash header = job.header().hash();
       Octets partial =
           nonces.sign(frost.request(), header, frost.commitments(), held.record(), held.share());
+      if (Objects.requireNonNull(frost.commitments().get(held.share().device())).length()
+          > NonceCommitment.BYTES) {
+        return withReceipt(held, job, frost.commitments(), partial);
+      }
       return new Job.PartialMade(
           partial,
           sign(
               Contributions.frostPartial(
                   header, held.share().device(), frost.commitments(), partial)));
+    }
+    if (job instanceof Job.SlicePartials slice) {
+      return partials(held, slice);
     }
     EncodedMessage em = held.record().encode(job.header());
     if (job instanceof NextHop next) {
@@ -158,6 +169,29 @@ final class ShareSigner {
     PartialSignature partial = partialSigner(held).partial(job.header(), em, job.offsets());
     Octets signature = sign(SignedOctets.partial(record, job.header().hash(), partial));
     return new Job.PartialMade(partial.encode(record), signature);
+  }
+
+  /** Stops once the gate is shut, since erasing the shares waits for this computation. */
+  private Outcome partials(ShareVault.Held held, Job.SlicePartials job) {
+    PartialSigner signer = partialSigner(held);
+    List<Octets> values =
+        job.entries().stream()
+            .takeWhile(_ -> gate.isOpen())
+            .map(entry ->
+                signer
+                    .partial(entry, held.record().encode(entry), job.offsets())
+                    .encode(held.record()))
+            .toList();
+    return values.size() < job.entries().size()
+        ? shut()
+        : withReceipt(held, job, Map.of(), Octets.join(values));
+  }
+
+  private Outcome withReceipt(
+      ShareVault.Held held, Job job, Map<Integer, Octets> commitments, Octets values) {
+    Octets statement = Contributions.statement(commitments, values);
+    return new Job.PartialMade(
+        values, sign(Contributions.receipt(job.header().hash(), held.share().device(), statement)));
   }
 
   /** Always includes the proof: only the requester can tell that a value is wrong. */

@@ -55,7 +55,7 @@ class EventWriterTest {
             3,
             Bench.NOW,
             Optional.empty()),
-        new Released(ID, 7, ATTEMPT.header().hash(), ATTEMPT.votes()),
+        new Released(ID, 7, ATTEMPT.header().hash(), ATTEMPT.votes(), List.of()),
         new HopStarted(
             ID, 7, ATTEMPT.header().hash(), 3, HopCheck.digest(List.of()), ATTEMPT.votes()),
         new HopAnswered(ID, 7, new Hop(4, octets(256), octets(336), octets(64))),

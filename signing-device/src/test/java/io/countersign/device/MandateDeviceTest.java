@@ -369,9 +369,11 @@ class MandateDeviceTest {
     }
     AttemptLedger restored = ledger;
     for (int slot : used) {
-      restored.requireSlot(Slot.of(GRANT, slot), MAKE.use(GRANT, "file-" + slot).request());
-      assertThatThrownBy(
-              () -> restored.requireSlot(Slot.of(GRANT, slot), MAKE.use(GRANT, "other").request()))
+      restored.requireSlot(
+          Slot.of(GRANT, slot, List.of()), MAKE.use(GRANT, "file-" + slot).request());
+      assertThatThrownBy(() ->
+              restored.requireSlot(
+                  Slot.of(GRANT, slot, List.of()), MAKE.use(GRANT, "other").request()))
           .hasMessageContaining("mandate:slot-used");
     }
   }

@@ -185,6 +185,14 @@ public record SigningRequest(
     return with(note, loseKeys, file);
   }
 
+  /** Returns this request with its document enclosed, or given by its digest. */
+  public SigningRequest enclosing(boolean document) {
+    String other = document ? FORM_CONTENT : FORM_DIGEST;
+    return new SigningRequest(
+        v, key, purpose, alg, mode, digest, size, name, other, requester, notBefore, notAfter,
+        nonce, note, loseKeys, subject);
+  }
+
   private static int version(String note, String loseKeys, @Nullable FileSubject subject) {
     if (!loseKeys.isEmpty() || subject != null) {
       return EXTENDED_VERSION;

@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.quorum.Comparison;
@@ -34,15 +35,22 @@ final class ApprovalCheck {
   private final Ring ring;
   private final SignedRequest request;
   private final Optional<SignedRequest> mandate;
+  private final SigningRequest asked;
   private final Instant signedAt;
 
   /**
    * @param ring the configuration at the time of signing
+   * @param asked the request that was signed, which for a slice is an entry
    * @param mandate the batch or grant that was approved in place of the request
    * @param signedAt the time of signing
    */
   ApprovalCheck(
-      Ring ring, SignedRequest request, Optional<SignedRequest> mandate, Instant signedAt) {
+      Ring ring,
+      SignedRequest request,
+      SigningRequest asked,
+      Optional<SignedRequest> mandate,
+      Instant signedAt) {
+    this.asked = asked;
     this.mandate = mandate;
     this.ring = ring;
     this.request = request;
@@ -60,7 +68,7 @@ final class ApprovalCheck {
   List<Approver> approved(Ring.Party device, List<String> approvals) {
     Quorum quorum =
         mandate
-            .map(parent -> Quorum.ofUse(ring, parent.request(), request.request(), device.name()))
+            .map(parent -> Quorum.ofUse(ring, parent.request(), List.of(asked), device.name()))
             .orElseGet(() -> Quorum.of(ring, request.request(), device.name()));
     Ring.Party approving = ring.party(quorum.approvingDevice()).orElseThrow();
     List<SignedApproval> valid = new ArrayList<>();

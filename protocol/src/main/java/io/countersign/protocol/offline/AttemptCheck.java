@@ -6,8 +6,10 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.Contributions;
 import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.internal.unwrap.PartialSealing;
 import io.countersign.protocol.internal.unwrap.SealedPartials;
 import io.countersign.protocol.offline.EvidenceFile.Signer;
@@ -17,6 +19,7 @@ import io.countersign.protocol.thresholdrsa.Combiner;
 import io.countersign.protocol.thresholdrsa.Culprit;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;
 import io.countersign.protocol.thresholdrsa.FrostCombiner;
+import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.Hop;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PartialSignature;
@@ -26,15 +29,19 @@ import io.countersign.protocol.thresholdrsa.SessionHeader;
 import io.countersign.protocol.thresholdrsa.Signature;
 import io.countersign.protocol.thresholdrsa.SignedOctets;
 import io.countersign.protocol.thresholdrsa.SigningMode;
+import io.countersign.protocol.thresholdrsa.SliceEntries;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -46,6 +53,7 @@ final class AttemptCheck {
   private final Ring.KeySet key;
   private final PublicRecord record;
   private final List<Signer> signers;
+  private final AttemptPlan plan;
   private final SessionHeader header;
 
   /**
@@ -69,8 +77,7 @@ final class AttemptCheck {
           "header:signers", "need devices of 1 to " + key.n() + ", got " + indices);
     }
     int row = record.phf().number(file.row());
-    AttemptPlan plan =
-        new AttemptPlan(file.attempt(), mode, record.keyId(), record.epoch(), row, indices);
+    this.plan = new AttemptPlan(file.attempt(), mode, record.keyId(), record.epoch(), row, indices);
     this.header = plan.header(key, request.request(), request.id(), grantSlot);
     record.checkHeader(header);
   }
@@ -83,14 +90,16 @@ final class AttemptCheck {
   /**
    * @throws EvidenceException {@code evidence:missing} or {@code vote:signature}
    */
-  void requireVotes() {
+  void requireVotes(int commitmentBytes) {
     for (Signer signer : signers) {
       require(
           signer,
           "the vote",
           "vote:signature",
           signer.vote(),
-          party -> Contributions.isVote(key, party, header.hash(), signer.device(), signer.vote()));
+          party ->
+              Contributions.isVote(
+                  key, party, header.hash(), signer.device(), signer.vote(), commitmentBytes));
     }
   }
 
@@ -111,7 +120,59 @@ final class AttemptCheck {
   }
 
   /**
-   * Returns the result of an unwrap request, as the coordinator released it.
+   * Verifies the devices' receipts for a slice, and returns what they all state of its entries.
+   *
+   * @throws EvidenceException {@code evidence:missing}, {@code partial:signature}, {@code
+   *     partial:unproven}
+   */
+  List<Octets> receipts(int entries) {
+    int length =
+        HeaderHash.LENGTH
+            + (KeyType.of(key).needsNonces() ? entries * SliceEntries.STATED_BYTES : 0);
+    Set<List<Octets>> stated = new HashSet<>();
+    for (Signer signer : signers) {
+      require(
+          signer,
+          "the receipt",
+          "partial:signature",
+          signer.signature(),
+          Contributions.receipt(header.hash(), signer.device(), signer.y()));
+      if (signer.y().length() != length || signer.proof().length() > 0) {
+        throw new EvidenceException("partial:signature", "a receipt is not that of a slice");
+      }
+      stated.add(SliceEntries.statedIn(signer.y()));
+    }
+    if (stated.size() != 1) {
+      throw new EvidenceException("partial:unproven", "the devices state different signatures");
+    }
+    return stated.iterator().next();
+  }
+
+  /**
+   * Verifies the signature of a slice's entry.
+   *
+   * @param stated returns the entry's part of the {@link #receipts}
+   * @throws EvidenceException {@code signature:other}
+   */
+  Signature entrySignature(
+      SigningRequest entry, Supplier<Octets> stated, Subject document, Octets signature) {
+    Optional<Signature> verified =
+        switch (KeyType.of(key)) {
+          case RSA ->
+              SliceEntries.verified(
+                  record,
+                  Engines.best().publicPower(),
+                  record.encode(plan.header(key, entry, Slice.id(entry))),
+                  signature);
+          case ED25519 ->
+              SliceEntries.verified(record, stated.get(), signature, document.content().get());
+        };
+    return verified.orElseThrow(
+        () -> new EvidenceException("signature:other", "the devices did not make this signature"));
+  }
+
+  /**
+   * * Returns the result of an unwrap request, as the coordinator released it.
    *
    * @throws EvidenceException {@code evidence:missing}, {@code partial:signature}
    */

@@ -8,6 +8,8 @@ import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.key.SigningModes;
 import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.evidence.internal.request.Slice;
+import io.countersign.protocol.internal.ed25519.NonceCommitment;
 import io.countersign.protocol.internal.member.MemberCertificate;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.internal.policy.SigningRule;
@@ -38,7 +40,8 @@ import java.util.OptionalInt;
  *   <li>Each signing device had approvals from a quorum of its agents (I2): of the request, or of a
  *       batch or grant that the request fits.
  *   <li>Each device voted for the session header, which is derived again here.
- *   <li>The devices signed their partial signatures, which combine to exactly this signature.
+ *   <li>The devices signed their partial signatures, which combine to exactly this signature. For
+ *       an entry of a slice, they signed receipts that fit it.
  * </ol>
  *
  * <p>Has no side effects. A failure throws {@link EvidenceException} or {@link
@@ -121,7 +124,7 @@ public final class EvidenceCheck {
    */
   public static EvidenceReport report(EvidenceFile file, Octets pin) {
     EvidenceCheck check = new EvidenceCheck(file, ring(file.records(), pin));
-    SigningRequest asked = check.request.request();
+    SigningRequest asked = check.asked();
     return check.run(new Subject(asked.size(), algorithm -> asked.dochash()), Optional.empty());
   }
 
@@ -148,9 +151,48 @@ public final class EvidenceCheck {
     return check;
   }
 
+  private Optional<Use> use() {
+    return file.use().map(one -> new Use(one.parent(), list.orElse(one.content()), one.slot()));
+  }
+
+  /** Returns the request that was signed. */
+  private SigningRequest asked() {
+    return signedEntry(request.request(), file.entrySignature().flatMap(_ -> use()));
+  }
+
+  /**
+   * Returns the unverified request that evidence is for: its own, or the entry of its slice.
+   *
+   * @param list the content of the batch
+   */
+  public static SigningRequest claimedRequest(EvidenceFile file, Octets list) {
+    return signedEntry(
+        SignedRequest.again(file.signedRequest()),
+        file.entrySignature()
+            .flatMap(_ -> file.use())
+            .map(one -> new Use(one.parent(), list, one.slot())));
+  }
+
+  private static SigningRequest signedEntry(SigningRequest request, Optional<Use> inSlice) {
+    if (Slice.isOrder(request) != inSlice.isPresent()) {
+      throw new EvidenceException(EvidenceFile.FORM, "its version does not fit its request");
+    }
+    if (inSlice.isEmpty()) {
+      return request;
+    }
+    Mandate batch =
+        Mandate.of(JobFacts.unverified(inSlice.get().parent()), inSlice.get().content());
+    batch.requireFits(request, inSlice.get().slot());
+    return Slice.entry(batch, request, inSlice.get().slot());
+  }
+
   private EvidenceReport run(Subject document, Optional<Octets> signature) {
-    SigningRequest asked = request.request();
-    signature.ifPresent(s -> document.requireSigned(ring, key, asked.algorithm(), s));
+    SigningRequest asked = asked();
+    Optional<Octets> ofEntry = file.entrySignature();
+    // The signature of an entry is verified below, and once is enough.
+    signature
+        .filter(s -> !ofEntry.equals(Optional.of(s)) || !document.isWholeDocumentOf(asked))
+        .ifPresent(s -> document.requireSigned(ring, key, asked.algorithm(), s));
     document.requireOf(asked);
     Release release = Release.verified(present(file.log(), "the coordinator's log record"), ring);
     requireRecordOf(release);
@@ -161,27 +203,37 @@ public final class EvidenceCheck {
     Instant then = release.judged(asked);
     request.requireValidAt(then);
     request.requireRequesterIn(ring);
-    Optional<Use> use =
-        file.use().map(one -> new Use(one.parent(), list.orElse(one.content()), one.slot()));
+    Optional<Use> use = use();
     Optional<Mandate> mandate = use.map(one -> one.check(request, ring, then));
     OptionalInt grantSlot =
         mandate
             .map(one -> Use.grantSlot(one.parent().request(), use.orElseThrow().slot()))
             .orElse(OptionalInt.empty());
-    AttemptCheck attempt = new AttemptCheck(ring, key, request, file, grantSlot);
-    Map<String, List<Approver>> approvers = approvers(attempt.devices(), mandate, then);
+    Optional<SliceCheck> slice = ofEntry.map(_ -> SliceCheck.of(ring, key, request, file));
+    AttemptCheck attempt =
+        slice
+            .map(SliceCheck::attempt)
+            .orElseGet(() -> new AttemptCheck(ring, key, request, file, grantSlot));
+    Map<String, List<Approver>> approvers = approvers(attempt.devices(), asked, mandate, then);
     List<Findings.Device> devices = new ArrayList<>();
     approvers.forEach((device, its) ->
         devices.add(new Findings.Device(device, its.stream().map(Approver::name).toList())));
     release.requireOf(
         request, file.attempt(), attempt.devices().stream().map(Ring.Party::name).toList());
-    attempt.requireVotes();
-    Signature made = key.record().unwraps() ? null : attempt.signature(document);
+    Signature made;
+    if (slice.isPresent()) {
+      made =
+          slice.get().signature(use.orElseThrow().slot(), asked, document, ofEntry.orElseThrow());
+    } else {
+      attempt.requireVotes(NonceCommitment.BYTES);
+      made = key.record().unwraps() ? null : attempt.signature(document);
+    }
     Octets result = made == null ? attempt.sealed(file.attempt()) : made.octets();
     if (signature.isPresent() && !signature.get().equals(result)) {
       throw new EvidenceException("signature:other", "the evidence is for a different signature");
     }
-    if (!result.sha256().hex().equals(release.signature())) {
+    // For a slice, the log has the hash of all signatures together.
+    if (slice.isEmpty() && !result.sha256().hex().equals(release.signature())) {
       throw new EvidenceException("log:released", "the coordinator logged another signature");
     }
     Findings findings =
@@ -189,7 +241,7 @@ public final class EvidenceCheck {
             ring.name(),
             ring.genesis(),
             ring.sequence(),
-            request.id(),
+            slice.isPresent() ? Slice.id(asked) : request.id(),
             asked,
             mode(asked),
             devices,
@@ -217,10 +269,10 @@ public final class EvidenceCheck {
 
   /** Returns the approvers of each device, in signing order. */
   private Map<String, List<Approver>> approvers(
-      List<Ring.Party> signers, Optional<Mandate> mandate, Instant then) {
-    LimitRule.requireFormat(
-        ring, ring.key(request.request().key()).orElseThrow(), request.request(), null);
-    ApprovalCheck approvals = new ApprovalCheck(ring, request, mandate.map(Mandate::parent), then);
+      List<Ring.Party> signers, SigningRequest asked, Optional<Mandate> mandate, Instant then) {
+    LimitRule.requireFormat(ring, key, asked, null);
+    ApprovalCheck approvals =
+        new ApprovalCheck(ring, request, asked, mandate.map(Mandate::parent), then);
     Map<String, List<Approver>> devices = new LinkedHashMap<>();
     for (int i = 0; i < signers.size(); i++) {
       Ring.Party device = signers.get(i);

@@ -22,17 +22,18 @@ import java.util.Optional;
  * instance is unverified until {@link EvidenceCheck} accepts it.
  *
  * @param type {@link #TYPE}
- * @param v version: 1, or 2 for a request under a batch or grant
+ * @param v version: 1, 2 for a request under a batch or grant, or 3 for an entry of a slice
  * @param records the ring's configuration records, from 0 to the one current at signing
  * @param request the requester's JWS. In version 2 there follow, each after a {@code ~}, the JWS of
- *     the batch or grant, its content in base64url, and the slot
+ *     the batch or grant, its content in base64url, and the slot. In version 3 the JWS is the
+ *     slice's order, the slot is the entry's, and its signature follows in base64url
  * @param attempt number of the successful attempt, from 1
  * @param mode {@code parallel} or {@code serial}
  * @param row row of the perfect hash family, from 0; 0 if the sharing has no rows
  * @param signers the devices, in signing order
  * @param log the coordinator's {@link LineStatement} that it logged the release
  */
-@ReadsUpTo(EvidenceFile.WITH_MANDATE)
+@ReadsUpTo(EvidenceFile.OF_SLICE)
 public record EvidenceFile(
     String type,
     int v,
@@ -50,6 +51,7 @@ public record EvidenceFile(
   public static final String RELEASE_TYPE = "countersign-release-evidence";
 
   static final int WITH_MANDATE = 2;
+  static final int OF_SLICE = 3;
 
   /** Maximum file size. A file holds all configuration records, of about 100 KB each. */
   public static final int MAX_OCTETS = 64 * 1024 * 1024;
@@ -66,9 +68,9 @@ public record EvidenceFile(
    * @param device index in the key
    * @param approvals the JWS approvals of its quorum
    * @param vote identity signature over {@code Enc("countersign/vote", H, i)}
-   * @param y its partial signature or hop, as long as the modulus
+   * @param y its partial signature or hop, as long as the modulus; for a slice, its statement
    * @param proof the proof of correctness for y, c || z; empty if none was needed
-   * @param signature identity signature over the partial signature or hop
+   * @param signature identity signature over the partial signature or hop; for a slice, the receipt
    */
   public record Signer(
       int device, List<String> approvals, Octets vote, Octets y, Octets proof, Octets signature) {
@@ -78,7 +80,7 @@ public record EvidenceFile(
   }
 
   public EvidenceFile {
-    if (!type.equals(TYPE) || (v != VERSION && v != WITH_MANDATE)) {
+    if (!type.equals(TYPE) || v < VERSION || v > OF_SLICE) {
       throw new EvidenceException(
           FORM,
           "is "
@@ -88,7 +90,7 @@ public record EvidenceFile(
               + ", this program knows "
               + TYPE
               + " up to version "
-              + WITH_MANDATE);
+              + OF_SLICE);
     }
     if (attempt < 1 || row < 0) {
       throw new EvidenceException(
@@ -111,7 +113,7 @@ public record EvidenceFile(
           "this is the evidence of a whole release: check it with 'countersign verify --list LIST', or extract one signature's with 'countersign audit evidence SIGNATURE EVIDENCE'");
     }
     Json.version(
-        FORM, octets, WITH_MANDATE); // First, or a later version is reported as missing fields.
+        FORM, octets, OF_SLICE); // First, or a later version is reported as missing fields.
     EvidenceFile file;
     try {
       file = Json.read(FORM, octets, EvidenceFile.class);
@@ -150,14 +152,53 @@ public record EvidenceFile(
 
   /** Returns a copy for a request under a batch or grant, whose approvals the signers hold. */
   public EvidenceFile under(Use use) {
+    return under(use, entrySignature());
+  }
+
+  /** Returns a copy with this content of its batch or grant. */
+  public EvidenceFile withList(Octets list) {
+    return use().map(use -> under(new Use(use.parent(), list, use.slot()))).orElse(this);
+  }
+
+  /** Returns the evidence of another entry of the same slice, whose signature is not verified. */
+  public EvidenceFile ofEntry(int slot, Octets signature) {
+    Use use = use().orElseThrow(EvidenceFile::malformedUse);
+    return under(new Use(use.parent(), use.content(), slot), Optional.of(signature));
+  }
+
+  private EvidenceFile under(Use use, Optional<Octets> signature) {
     String all =
         String.join(
-            "~",
-            signedRequest(),
-            use.parent(),
-            Base64.getUrlEncoder().withoutPadding().encodeToString(use.content().toByteArray()),
-            String.valueOf(use.slot()));
-    return new EvidenceFile(type, WITH_MANDATE, records, all, attempt, mode, row, signers, log);
+                "~",
+                signedRequest(),
+                use.parent(),
+                encoded(use.content()),
+                String.valueOf(use.slot()))
+            + signature.map(one -> "~" + encoded(one)).orElse("");
+    int version = signature.isPresent() ? OF_SLICE : WITH_MANDATE;
+    return new EvidenceFile(type, version, records, all, attempt, mode, row, signers, log);
+  }
+
+  private static String encoded(Octets octets) {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(octets.toByteArray());
+  }
+
+  /**
+   * Returns the unverified signature of an entry of a slice. Other evidence has the values that
+   * combine to it instead.
+   *
+   * @throws EvidenceException {@code evidence} if it is malformed
+   */
+  public Optional<Octets> entrySignature() {
+    try {
+      return v == OF_SLICE
+          ? Optional.of(
+              Octets.of(
+                  Base64.getUrlDecoder().decode(request.substring(request.lastIndexOf('~') + 1))))
+          : Optional.empty();
+    } catch (IllegalArgumentException e) {
+      throw malformedUse();
+    }
   }
 
   /** Returns the requester's JWS, in every version. */
@@ -174,9 +215,9 @@ public record EvidenceFile(
     if (v == VERSION) {
       return Optional.empty();
     }
-    String[] parts = request.split("~", 4);
+    String[] parts = request.split("~", 5);
     try {
-      if (parts.length == 4) {
+      if (parts.length == (v == OF_SLICE ? 5 : 4)) {
         Octets content = Octets.of(Base64.getUrlDecoder().decode(parts[2]));
         Use use = new Use(parts[1], content, Integer.parseInt(parts[3]));
         if (under(use).request.equals(request)) {

@@ -4,6 +4,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.form.Memo;
 import io.countersign.protocol.evidence.internal.request.Refusals;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -43,6 +44,11 @@ public record Release(
    */
   public static final String COMBINED = "combined";
 
+  /** The entries of a slice share one statement. */
+  private static final Memo<Stated, Release> VERIFIED = new Memo<>(16, Release::verify);
+
+  private record Stated(String statement, Ring ring, long sequence) {}
+
   /** Returns the log entry's body. */
   public static Map<String, Object> body(
       int attempt, List<String> devices, Octets signature, long ringRecord) {
@@ -61,7 +67,11 @@ public record Release(
    *     line is not a release
    */
   static Release verified(String statement, Ring ring) {
-    LineStatement signed = LineStatement.verified(statement, ring);
+    return VERIFIED.of(new Stated(statement, ring, ring.sequence()));
+  }
+
+  private static Release verify(Stated stated) {
+    LineStatement signed = LineStatement.verified(stated.statement(), stated.ring());
     LogRecord record = signed.record();
     try {
       if (!record.kind().equals(KIND)) {

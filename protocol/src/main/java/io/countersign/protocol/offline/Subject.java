@@ -48,7 +48,15 @@ public record Subject(
   }
 
   /**
-   * Requires a valid standard RSA signature of this document.
+   * Returns true if this is the request's document, with all that verifying its signature needs.
+   */
+  boolean isWholeDocumentOf(SigningRequest request) {
+    return (KeyType.of(request.algorithm()).signsDigest() || content.get().isPresent())
+        && request.matches(size, digest.apply(request.algorithm()));
+  }
+
+  /**
+   * * Requires a valid standard RSA signature of this document.
    *
    * @throws EvidenceException {@code signature} if it is invalid, {@code signature:key} if another
    *     key made it, {@code signature:algorithm} if it uses another algorithm than requested

@@ -54,7 +54,8 @@ public final class FrostCombiner {
             made ->
                 message.isPresent()
                     ? Ed25519Keys.verify(key, message.get().toByteArray(), made)
-                    : SigningPackage.answers(Point.decode(key), signing.summary(), made));
+                    : SigningPackage.answers(
+                        Point.decode(key), SigningPackage.challengeIn(signing.summary()), made));
     if (signature.isPresent() && stated.equals(List.of(summary))) {
       return new CombineResult.Combined(signature.get());
     }
@@ -75,7 +76,7 @@ public final class FrostCombiner {
     return partial.length() == FrostNonces.PARTIAL_BYTES
         && SigningPackage.answers(
             Point.decode(record.modulus()),
-            summary(partial).toByteArray(),
+            SigningPackage.challengeIn(summary(partial).toByteArray()),
             signature.toByteArray());
   }
 

@@ -5,11 +5,11 @@ import io.countersign.protocol.internal.ed25519.Point;
 import io.countersign.protocol.internal.ed25519.Scalars;
 import io.countersign.protocol.internal.ed25519.SigningPackage;
 import java.math.BigInteger;
-import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * A device's two nonces for one FROST signature. They answer once, since three answers from one
@@ -19,6 +19,9 @@ import java.util.Map;
  */
 public final class FrostNonces implements AutoCloseable {
   static final int PARTIAL_BYTES = Scalars.BYTES + SigningPackage.SUMMARY_BYTES;
+
+  /** The length of a partial signature in a slice. */
+  public static final int ENTRY_BYTES = Scalars.BYTES + Point.BYTES + Scalars.BYTES;
 
   private final SecretList nonces;
   private final NonceCommitment commitment;
@@ -34,10 +37,15 @@ public final class FrostNonces implements AutoCloseable {
   /**
    * Derives nonces from the engine's generator, a second generator, the attempt and a secret.
    *
+   * @param entry the index in a slice, or 0
    * @param secret any secret of the device; a locked share is not open yet
    */
   public static FrostNonces generate(
-      SecretArithmetic engine, SecureRandom random, HeaderHash header, SecretInteger secret) {
+      SecretArithmetic engine,
+      SecureRandom random,
+      HeaderHash header,
+      int entry,
+      SecretInteger secret) {
     byte[] fresh = new byte[Scalars.BYTES];
     random.nextBytes(fresh);
     return new FrostNonces(
@@ -50,14 +58,14 @@ public final class FrostNonces implements AutoCloseable {
                     new Enc()
                         .text("countersign/frost-nonce")
                         .octets(header.octets())
-                        .number(which)
+                        .number(2 * entry + which)
                         .octets(fresh))));
   }
 
   /** Derives nonces with an open share as the secret. */
   public static FrostNonces forShare(
       SecretArithmetic engine, SecureRandom random, HeaderHash header, KeyShare share) {
-    return generate(engine, random, header, share.secret(0));
+    return generate(engine, random, header, 0, share.secret(0));
   }
 
   /** Returns the two commitments, in 64 bytes. */
@@ -73,8 +81,23 @@ public final class FrostNonces implements AutoCloseable {
    * @throws CheckFailed {@code attempt:nonce} on a second call; {@code votes} if the list lacks
    *     this commitment; {@code vote:commitment}; {@code header:signers}; {@code share:key}
    */
-  public synchronized Octets sign(
+  public Octets sign(
       PublicRecord record, KeyShare share, Map<Integer, Octets> commitments, Octets message) {
+    return sign(record, share, commitments, message, SigningPackage::summary);
+  }
+
+  /** Does the same in a slice, where R and the challenge follow the share. */
+  public Octets signEntry(
+      PublicRecord record, KeyShare share, Map<Integer, Octets> commitments, Octets message) {
+    return sign(record, share, commitments, message, SigningPackage::commitmentAndChallenge);
+  }
+
+  private synchronized Octets sign(
+      PublicRecord record,
+      KeyShare share,
+      Map<Integer, Octets> commitments,
+      Octets message,
+      Function<SigningPackage, byte[]> stated) {
     try {
       if (spent) {
         throw new CheckFailed("attempt:nonce", "the nonces of this attempt are used");
@@ -89,20 +112,28 @@ public final class FrostNonces implements AutoCloseable {
       Map<Integer, NonceCommitment> list = decode(others);
       list.put(share.device(), commitment);
       SigningPackage signing =
-          SigningPackage.of(FrostRecords.key(record), list, message.toByteArray());
-      try (SecretInteger nonce =
-          SecretScalars.of(nonces.get(1))
-              .timesPlusReduced(signing.bindingFactor(share.device()), nonces.get(0))) {
+          SigningPackage.of(
+              FrostRecords.key(record),
+              list,
+              message.toByteArray(),
+              Map.of(share.device(), this::commitmentShare));
+      try (SecretInteger nonce = bound(signing.bindingFactor(share.device()))) {
         BigInteger z =
             SecretScalars.response(share.secret(0), signing.weight(share.device()), nonce);
-        return Octets.of(
-            ByteBuffer.allocate(PARTIAL_BYTES)
-                .put(Scalars.encode(z))
-                .put(signing.summary())
-                .array());
+        return Octets.join(List.of(Octets.of(Scalars.encode(z)), Octets.of(stated.apply(signing))));
       }
     } finally {
       close();
+    }
+  }
+
+  private SecretInteger bound(BigInteger bindingFactor) {
+    return SecretScalars.of(nonces.get(1)).timesPlusReduced(bindingFactor, nonces.get(0));
+  }
+
+  private Point commitmentShare(BigInteger bindingFactor) {
+    try (SecretInteger nonce = bound(bindingFactor)) {
+      return SecretScalars.of(nonce).timesBase();
     }
   }
 

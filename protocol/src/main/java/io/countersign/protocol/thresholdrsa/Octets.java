@@ -4,6 +4,9 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 
 /**
  * An immutable byte string that compares by content. Never use it for secrets: {@link #toString()}
@@ -37,6 +40,26 @@ public final class Octets {
   }
 
   /** Returns the number of bytes. */
+  /** Returns the parts, one after another. */
+  public static Octets join(List<Octets> parts) {
+    ByteBuffer all = ByteBuffer.allocate(parts.stream().mapToInt(Octets::length).sum());
+    parts.forEach(part -> all.put(part.bytes));
+    return new Octets(all.array());
+  }
+
+  /** Returns the bytes from one index up to another, which must exist. */
+  public Octets range(int from, int to) {
+    Objects.checkFromToIndex(from, to, bytes.length);
+    return new Octets(Arrays.copyOfRange(bytes, from, to));
+  }
+
+  /** Returns parts of this length, of which the bytes must be a multiple. */
+  public List<Octets> split(int length) {
+    return IntStream.range(0, Math.ceilDiv(bytes.length, length))
+        .mapToObj(i -> range(i * length, (i + 1) * length))
+        .toList();
+  }
+
   public int length() {
     return bytes.length;
   }

@@ -37,6 +37,7 @@ public sealed interface DeviceProtocol extends WireMessage
         DeviceProtocol.RoutedPartial,
         DeviceProtocol.RoutedRefusal,
         DeviceProtocol.Prove,
+        DeviceProtocol.ProveEntry,
         DeviceProtocol.ProveHop,
         DeviceProtocol.Proved,
         DeviceProtocol.Veto,
@@ -226,6 +227,9 @@ public sealed interface DeviceProtocol extends WireMessage
    * failed.
    */
   record Prove(Octets request, int attempt, Octets header) implements DeviceProtocol {}
+
+  /** A {@link Prove} for a slice's entry with this index, from 0. */
+  record ProveEntry(Prove prove, int entry) implements DeviceProtocol {}
 
   /**
    * Asks for the proof of the next-to-last hop, which is first sent without one. Carries the

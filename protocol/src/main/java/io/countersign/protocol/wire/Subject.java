@@ -45,6 +45,9 @@ public record Subject(Octets request, int attempt) {
     if (message instanceof DeviceProtocol.Prove m) {
       return new Subject(orEmpty(m.request()), m.attempt());
     }
+    if (message instanceof DeviceProtocol.ProveEntry m && m.prove() != null) {
+      return of(m.prove());
+    }
     if (message instanceof DeviceProtocol.ProveHop m) {
       return new Subject(orEmpty(m.request()), m.attempt());
     }

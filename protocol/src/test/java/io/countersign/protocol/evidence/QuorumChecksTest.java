@@ -95,7 +95,7 @@ class QuorumChecksTest {
   }
 
   private static boolean countsFor(SigningRequest mandate, SigningRequest use) {
-    return entitled(Quorum.ofUse(RING, mandate, use, DEVICE)).contains(RULED);
+    return entitled(Quorum.ofUse(RING, mandate, List.of(use), DEVICE)).contains(RULED);
   }
 
   private static String serial(String agent) {
@@ -139,17 +139,17 @@ class QuorumChecksTest {
       assertThat(countsFor(mandate, TEXT)).isFalse();
       assertThat(countsFor(mandate, with(JAR, "purpose", "cms"))).isFalse();
     }
-    assertThat(entitled(Quorum.ofUse(RING, GRANT, TEXT, DEVICE))).contains(GRANTING);
-    assertThat(entitled(Quorum.ofUse(RING, batch, TEXT, DEVICE))).doesNotContain(GRANTING);
+    assertThat(entitled(Quorum.ofUse(RING, GRANT, List.of(TEXT), DEVICE))).contains(GRANTING);
+    assertThat(entitled(Quorum.ofUse(RING, batch, List.of(TEXT), DEVICE))).doesNotContain(GRANTING);
     SignedRequest grant = new TestMandates(MADE, NOW).grant(1).parent();
     List<String> approval =
         List.of(TestEvidence.approval(MADE, grant, RING.agent(RULED).orElseThrow(), NOW));
     assertThat(
-            Quorum.ofUse(RING, grant.request(), JAR, DEVICE)
+            Quorum.ofUse(RING, grant.request(), List.of(JAR), DEVICE)
                 .counting(approval, grant, NOW, reason -> {}))
         .hasSize(1);
     assertThat(
-            Quorum.ofUse(RING, grant.request(), TEXT, DEVICE)
+            Quorum.ofUse(RING, grant.request(), List.of(TEXT), DEVICE)
                 .counting(approval, grant, NOW, reason -> {}))
         .isEmpty();
   }

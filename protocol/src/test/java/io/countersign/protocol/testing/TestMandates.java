@@ -7,6 +7,8 @@ import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Grant;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -87,6 +89,18 @@ public record TestMandates(TestRing made, Instant now) {
   public Draft use(Mandate mandate, String name) {
     return new Draft(
         name, content(name), mandate.notAfter(), Mandate.nonce(mandate.parent().id(), 7));
+  }
+
+  /** Returns the order for a slice that encloses the documents with these names. */
+  public Draft order(Mandate batch, int first, String... names) {
+    Draft draft =
+        new Draft(
+            Slice.name(batch.parent().id(), first, names.length),
+            content(Slice.PREFIX + String.join("", names)),
+            batch.notAfter(),
+            Mandate.nonce(batch.parent().id(), -1L >>> (Long.SIZE - names.length)));
+    draft.purpose = RequestKind.SLICE.purpose();
+    return draft;
   }
 
   /** The fields of a request. */

@@ -54,7 +54,7 @@ public record FrostFixture(Threshold threshold, List<BigInteger> polynomial) {
         nonces.put(
             device,
             FrostNonces.generate(
-                engine, new SecureRandom(), new HeaderHash(message.sha256()), share.secret(0)));
+                engine, new SecureRandom(), new HeaderHash(message.sha256()), 0, share.secret(0)));
       }
     }
     Map<Integer, Octets> commitments = new TreeMap<>();

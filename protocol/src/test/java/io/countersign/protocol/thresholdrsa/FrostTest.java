@@ -202,7 +202,7 @@ class FrostTest {
         nonces.put(
             share,
             FrostNonces.generate(
-                ENGINE, new SecureRandom(), new HeaderHash(MESSAGE.sha256()), share.secret(0))));
+                ENGINE, new SecureRandom(), new HeaderHash(MESSAGE.sha256()), 0, share.secret(0))));
     nonces.forEach((share, pair) -> commitments.put(share.device(), pair.commitment()));
     Map<Integer, Octets> partials = new TreeMap<>();
     nonces.forEach((share, pair) -> {

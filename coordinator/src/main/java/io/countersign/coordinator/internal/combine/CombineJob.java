@@ -33,6 +33,21 @@ public sealed interface CombineJob {
       ResolvedRequest resolved, Map<Integer, Octets> commitments, Map<Integer, Octets> partials)
       implements CombineJob {}
 
+  /**
+   * Combines the signature of each entry of a slice, up to the first with a wrong value.
+   *
+   * @param commitments by device; none for an RSA key
+   * @param values by device, one for each entry
+   */
+  record CombineSlice(
+      ResolvedRequest resolved,
+      int attempt,
+      SessionHeader header,
+      Map<Integer, Octets> commitments,
+      Map<Integer, List<Octets>> values,
+      boolean offsets)
+      implements CombineJob {}
+
   /** Finishes a serial chain. */
   record Finish(ResolvedRequest resolved, SessionHeader header, List<Hop> hops)
       implements CombineJob {}

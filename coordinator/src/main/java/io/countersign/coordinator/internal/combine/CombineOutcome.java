@@ -1,16 +1,25 @@
 package io.countersign.coordinator.internal.combine;
 
 import io.countersign.protocol.thresholdrsa.Culprit;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.Signature;
 import java.util.List;
 
 /** The result of a {@link CombineJob}. */
 public sealed interface CombineOutcome {
-  /** A verified signature; the type {@link Signature} has no unverified instances (I4). */
-  record Combined(Signature signature) implements CombineOutcome {}
+  /** A request's signature, or a slice's. The type {@link Signature} is always verified (I4). */
+  record Combined(List<Signature> signatures) implements CombineOutcome {
+    public Octets octets() {
+      return Octets.join(signatures.stream().map(Signature::octets).toList());
+    }
+  }
 
-  /** Some value is wrong, so every signer must prove its own correct. */
-  record NeedsProofs() implements CombineOutcome {}
+  /**
+   * Some value is wrong, so every signer must prove its own correct.
+   *
+   * @param entry its index in a slice; otherwise 0
+   */
+  record NeedsProofs(int entry) implements CombineOutcome {}
 
   /**
    * The devices found at fault.

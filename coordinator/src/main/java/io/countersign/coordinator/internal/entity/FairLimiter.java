@@ -62,6 +62,14 @@ public final class FairLimiter {
     this(window::size, claim -> true);
   }
 
+  /**
+   * Creates the limiter for slices. It admits four of weight 1, or the two of an Ed25519 key for
+   * which a device keeps nonces.
+   */
+  public static FairLimiter ofSlices() {
+    return new FairLimiter(4, claim -> true);
+  }
+
   private FairLimiter(LongSupplier most, Predicate<Claim> open) {
     this.most = most;
     this.open = open;

@@ -9,8 +9,11 @@ import io.countersign.coordinator.internal.event.MandateState;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.request.RequestInput;
 import io.countersign.coordinator.internal.support.Replies;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Grant;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,8 +32,8 @@ public final class MandateRouter<M> {
   private final RequestIndex index;
   private final Map<Octets, RequestState> openMandates = new HashMap<>();
 
-  /** The ids of open uses, by the id of their mandate. */
-  private final Map<Octets, Set<Octets>> openUses = new HashMap<>();
+  /** The slots of open uses, by the id of their mandate and then by their own. */
+  private final Map<Octets, Map<Octets, List<Integer>>> openUses = new HashMap<>();
 
   public MandateRouter(RequestActors<M> requests, RequestIndex index) {
     this.requests = requests;
@@ -45,8 +48,32 @@ public final class MandateRouter<M> {
       message.replyTo().tell(new CoordinatorCommand.Busy(full.get(), Replies.RETRY_AFTER));
       return Behaviors.same();
     }
+    if (overlapsOpenUse(message)) {
+      String why = "another request is signing the same entry of the batch";
+      // The entries of a refused slice are sent alone, and each then finds its own request.
+      message
+          .replyTo()
+          .tell(
+              Slice.isOrder(message.request().request())
+                  ? new CoordinatorCommand.NotTaken(new EvidenceException("mandate:slot-used", why))
+                  : new CoordinatorCommand.Busy(why, Replies.RETRY_AFTER));
+      return Behaviors.same();
+    }
     return requests.toRequest(
         message.mandate(), new RequestCommand.AdmitUse(message), message.replyTo());
+  }
+
+  private boolean overlapsOpenUse(CoordinatorCommand.SubmitUse message) {
+    SigningRequest use = message.request().request();
+    List<Integer> slots =
+        Slice.isOrder(use) ? Slice.slots(use) : message.slot().stream().boxed().toList();
+    RequestState mandate = openMandates.get(message.mandate());
+    return mandate != null
+        && mandate.resolved().request().requester().equals(use.requester())
+        && RequestKind.of(mandate.resolved().request()) == RequestKind.BATCH
+        && openUses.getOrDefault(message.mandate(), Map.of()).entrySet().stream()
+            .filter(open -> !open.getKey().equals(message.request().id()))
+            .anyMatch(open -> open.getValue().stream().anyMatch(slots::contains));
   }
 
   public Behavior<M> onUseAdmitted(RequestNotice.UseAdmitted notice) {
@@ -64,7 +91,8 @@ public final class MandateRouter<M> {
     RequestState before = now.isOpen() ? openMandates.put(id, now) : openMandates.remove(id);
     if (before == null || !now.equalsApartFromSlots(before)) {
       openUses
-          .getOrDefault(id, Set.of())
+          .getOrDefault(id, Map.of())
+          .keySet()
           .forEach(use -> tell(use, new RequestInput.MandateSeen(now)));
     }
     return Behaviors.same();
@@ -76,8 +104,9 @@ public final class MandateRouter<M> {
     MandateState.Cover cover = notice.use().mandate().cover().orElseThrow();
     Octets mandateId = cover.mandate().id();
     RequestState mandate = openMandates.get(mandateId);
+    List<Integer> slots = cover.slots(notice.use().resolved().request());
     if (notice.use().isOpen()) {
-      openUses.computeIfAbsent(mandateId, _ -> new HashSet<>()).add(id);
+      openUses.computeIfAbsent(mandateId, _ -> new HashMap<>()).put(id, slots);
       if (mandate == null) {
         requests.child(mandateId).tell(new RequestCommand.Announce());
       } else {
@@ -85,8 +114,8 @@ public final class MandateRouter<M> {
       }
       return Behaviors.same();
     }
-    Set<Octets> others = openUses.get(mandateId);
-    boolean wasOpen = others != null && others.remove(id);
+    Map<Octets, List<Integer>> others = openUses.get(mandateId);
+    boolean wasOpen = others != null && others.remove(id) != null;
     if (others != null && others.isEmpty()) {
       openUses.remove(mandateId);
     }
@@ -96,7 +125,7 @@ public final class MandateRouter<M> {
         && notice.use().signature().isPresent()) {
       index
           .running(mandateId)
-          .ifPresent(batch -> batch.tell(new RequestCommand.EntrySigned(cover.slot())));
+          .ifPresent(batch -> batch.tell(new RequestCommand.EntrySigned(slots)));
     }
     return Behaviors.same();
   }
@@ -104,7 +133,7 @@ public final class MandateRouter<M> {
   /** Leaves out the open uses, on which an approver has nothing to decide. */
   public List<RequestView> withoutOpenUses(List<RequestView> views) {
     Set<String> uses = new HashSet<>();
-    openUses.values().forEach(ids -> ids.forEach(id -> uses.add(id.hex())));
+    openUses.values().forEach(ids -> ids.keySet().forEach(id -> uses.add(id.hex())));
     return views.stream().filter(view -> !uses.contains(view.id())).toList();
   }
 

@@ -95,7 +95,7 @@ sealed interface RequestCommand {
   record Announce() implements RequestCommand {}
 
   /** Tells this batch that an entry is signed. */
-  record EntrySigned(int slot) implements RequestCommand, Deferred {}
+  record EntrySigned(List<Integer> slots) implements RequestCommand, Deferred {}
 
   /** Stores the entries of this batch that were signed since its last write. */
   record StoreEntries() implements RequestCommand, Deferred {}

@@ -37,6 +37,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -157,9 +158,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
         .onCommand(
             RequestCommand.Arrived.class,
             (s, m) -> take(s, RequestInput.from(m.from(), m.message())))
-        .onCommand(
-            RequestCommand.Computed.class,
-            (s, m) -> take(s, new RequestInput.Computed(m.attempt(), m.outcome())))
+        .onCommand(RequestCommand.Computed.class, this::onComputed)
         .onCommand(RequestCommand.Begin.class, (s, m) -> take(s, new RequestInput.Resumed()))
         .onCommand(RequestCommand.Wake.class, (s, m) -> take(s, new RequestInput.Tick()))
         .onCommand(RequestCommand.DelegationsRead.class, this::onDelegationsRead)
@@ -350,6 +349,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
               stored,
               steps.quorumView(stored),
               asked.request(),
+              Optional.ofNullable(asked.content()),
               asked.slot(),
               parts.core().ring().snapshot(),
               parts.clock().instant());
@@ -363,6 +363,12 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
         after -> shown.admitted(asked, new RequestInput.Under(after, slot)));
   }
 
+  private Effect<RequestEvent, RequestState> onComputed(
+      RequestState stored, RequestCommand.Computed message) {
+    shown.computed(message.outcome());
+    return take(stored, new RequestInput.Computed(message.attempt(), message.outcome()));
+  }
+
   private Effect<RequestEvent, RequestState> onAnnounce(
       RequestState stored, RequestCommand.Announce message) {
     shown.announce(stored);
@@ -374,7 +380,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
    * write, so one write stores them all.
    */
   private Effect<RequestEvent, RequestState> onEntrySigned(RequestCommand.EntrySigned message) {
-    signedEntries.add(message.slot());
+    signedEntries.addAll(message.slots());
     context.getSelf().tell(new RequestCommand.StoreEntries());
     return Effect().none();
   }

@@ -8,6 +8,7 @@ import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.assessment.BuildDifference;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.ca.CrlContext;
+import io.countersign.coordinator.internal.combine.CombineOutcome;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
@@ -30,6 +31,7 @@ import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.Signature;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,6 +61,7 @@ final class RequestPublisher {
   private Optional<RequestView> shown = Optional.empty();
   private RequestState shownOf = RequestState.EMPTY;
   private Optional<ReleasedSignature> released = Optional.empty();
+  private List<Signature> verified = List.of();
   private Optional<Instant> nextReminder = Optional.empty();
 
   RequestPublisher(Octets id, RequestServices parts, ActorContext<RequestCommand> context) {
@@ -242,18 +245,24 @@ final class RequestPublisher {
     return new CoordinatorCommand.Accepted(shown.orElseThrow());
   }
 
+  /** Notes signatures that were just combined, which need no second verification. */
+  void computed(CombineOutcome outcome) {
+    if (outcome instanceof CombineOutcome.Combined combined) {
+      verified = combined.signatures();
+    }
+  }
+
   CoordinatorCommand.Found found(
       RequestState stored, TransientState progress, QuorumView quorumView) {
     if (released.isEmpty() && stored.signature().isPresent()) {
-      ResolvedRequest resolved = stored.resolved();
       released =
           Optional.of(
               parts
                   .verifier()
                   .verify(
-                      resolved.key(),
-                      resolved.request(),
+                      stored.resolved(),
                       stored.signature().get(),
+                      verified,
                       () -> parts.evidence().of(stored)));
     }
     ResolvedRequest resolved = stored.resolved();

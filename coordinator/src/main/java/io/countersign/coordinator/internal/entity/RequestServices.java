@@ -19,11 +19,12 @@ import io.countersign.coordinator.internal.request.RequestCore;
 import io.countersign.coordinator.internal.status.Counters;
 import io.countersign.coordinator.internal.survival.CardUses;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.Signature;
 import java.time.Clock;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
@@ -38,6 +39,7 @@ import java.util.stream.Stream;
  * @param expiryClock clock by which requests expire
  * @param log the coordinator's audit log
  * @param slots limits concurrent attempts to the window
+ * @param slices limits the concurrent attempts of slices, whose times would mislead the window
  * @param copies limits the bytes of documents in transit to approvers
  * @param order the requests that compete for the next record
  * @param openRequestsRead completes once this coordinator serves, and has read all open requests
@@ -52,6 +54,7 @@ public record RequestServices(
     GroupCommitter log,
     AttemptWindow window,
     FairLimiter slots,
+    FairLimiter slices,
     FairLimiter copies,
     ActorRef<SecureChannel.Message> channel,
     EvidenceWriter evidence,
@@ -76,13 +79,13 @@ public record RequestServices(
             .anyMatch(one -> ResolvedRequest.concerns(one, key, requester, ring));
   }
 
-  /** Verifies a stored signature again before it is released (I4). */
+  /** Verifies a stored signature before it is released, unless it is among the verified (I4). */
   @FunctionalInterface
   public interface Verifier {
     ReleasedSignature verify(
-        Ring.KeySet key,
-        SigningRequest request,
+        ResolvedRequest request,
         Octets signature,
+        List<Signature> verified,
         Supplier<ReleasedEvidence> evidence);
   }
 }

@@ -17,6 +17,8 @@ import io.countersign.coordinator.internal.request.SurvivalGate;
 import io.countersign.coordinator.internal.request.TransientState;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.time.Duration;
@@ -73,6 +75,7 @@ final class RequestSteps {
 
   void leaveSlots() {
     parts.slots().leave(request);
+    parts.slices().leave(request);
     parts.copies().leave(request);
     parts.copies().grantWaiting();
   }
@@ -82,7 +85,8 @@ final class RequestSteps {
     if (input instanceof RequestInput.Submitted submitted
         && (!submitted.approvals().isEmpty() || submitted.under().isPresent())) {
       // With a slot, the first attempt is persisted in the same write as the request.
-      parts.slots().takeIfFree(request, claim(submitted.request().request()));
+      SigningRequest asked = submitted.request().request();
+      limiter(asked).takeIfFree(request, claim(asked));
     }
     RequestCore.Step step = parts.core().step(stored, progress, input, context());
     progress = step.progress();
@@ -94,9 +98,11 @@ final class RequestSteps {
       armed = Optional.empty();
     }
     if (step.wantsSlot()) {
-      parts.slots().want(request, claim(step.stored().resolved().request()));
+      SigningRequest asked = step.stored().resolved().request();
+      limiter(asked).want(request, claim(asked));
     } else if (progress.phase() instanceof Phase.Idle) {
       parts.slots().leave(request);
+      parts.slices().leave(request);
     }
     parts.copies().grantWaiting(); // The queue for attempt slots may have shrunk.
     if (step.wantsToAsk()) {
@@ -109,13 +115,21 @@ final class RequestSteps {
     return step;
   }
 
+  private FairLimiter limiter(SigningRequest asked) {
+    return Slice.isOrder(asked) ? parts.slices() : parts.slots();
+  }
+
   private void adjustWindow(RequestCore.Step step) {
     Instant now = parts.monotonicClock().instant();
     step.seen().stream().filter(LatencyEstimator.Sample::isDeviceReply).forEach(replies::add);
     boolean plans = plans(step);
     if (plans || progress.phase() instanceof Phase.Idle) {
-      planned.ifPresent(at ->
-          parts.window().ended(replies, Duration.between(at, now), parts.slots().waiting() > 0));
+      planned
+          .filter(_ -> step.stored().resolved().slice().isEmpty())
+          .ifPresent(at ->
+              parts
+                  .window()
+                  .ended(replies, Duration.between(at, now), parts.slots().waiting() > 0));
       replies.clear();
       planned = plans ? Optional.of(now) : Optional.empty();
     }
@@ -149,6 +163,9 @@ final class RequestSteps {
    * so does serial mode because a hop takes several exponentiations.
    */
   static int weight(SigningRequest asked, Ring ring) {
+    if (Slice.isOrder(asked)) {
+      return KeyType.of(asked.algorithm()).needsNonces() ? 2 : 1;
+    }
     boolean light =
         asked.size() <= LIGHT_BYTES
             && !asked.mode().equals(SigningMode.SERIAL.label())
@@ -171,7 +188,7 @@ final class RequestSteps {
         parts.expiryClock().instant(),
         parts.monotonicClock().instant(),
         parts.board().latest(),
-        parts.slots().holds(request),
+        parts.slots().holds(request) || parts.slices().holds(request),
         parts.copies().holds(request),
         parts.board().latencies(),
         parts.delegations().get(),

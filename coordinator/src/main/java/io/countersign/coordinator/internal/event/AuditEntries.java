@@ -63,7 +63,9 @@ public final class AuditEntries {
       switch (event) {
         case RequestEvent.Covered e -> {
           String id = after.mandate().cover().orElseThrow().mandate().id().hex();
-          entries.add(entry(COVERED, after.resolved(), Map.of("mandate", id, "slot", e.slot())));
+          Map<String, Object> body = new HashMap<>(Map.of("mandate", id, "slot", e.slot()));
+          after.resolved().slice().ifPresent(slice -> body.put("entries", slice.lines()));
+          entries.add(entry(COVERED, after.resolved(), body));
         }
         case RequestEvent.Expired _ when after.history().answers().completed() -> {
           List<String> devices = after.history().answers().opened().stream().sorted().toList();
@@ -111,6 +113,7 @@ public final class AuditEntries {
         || event instanceof RequestEvent.AgentDeclined
         || event instanceof RequestEvent.Combined
         || event instanceof RequestEvent.Signed
+        || event instanceof RequestEvent.Sliced
         || event instanceof RequestEvent.SlotUsed
         || event instanceof RequestEvent.AnswerGiven
         || event instanceof RequestEvent.AnswersChecked

@@ -28,6 +28,7 @@ public final class EventSerializer extends JacksonEventSerializer {
           Map.entry("signed/2", RequestEvent.Signed.class),
           Map.entry("signed/3", RequestEvent.Signed.class),
           Map.entry("covered/1", RequestEvent.Covered.class),
+          Map.entry("sliced/1", RequestEvent.Sliced.class),
           Map.entry("slot-used/1", RequestEvent.SlotUsed.class),
           Map.entry("mandate-ended/1", RequestEvent.MandateEnded.class),
           Map.entry("answer-given/1", RequestEvent.AnswerGiven.class),

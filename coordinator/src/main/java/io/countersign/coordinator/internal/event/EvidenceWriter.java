@@ -5,6 +5,8 @@ import io.countersign.coordinator.ReleasedEvidence;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceFile.Signer;
@@ -41,7 +43,7 @@ public final class EvidenceWriter {
 
   /**
    * Returns the evidence of a signed request. For an entry of a long batch, the list is empty: the
-   * caller takes it from the batch's own events.
+   * caller takes it from the batch's own events. For a slice, it is that of the first entry.
    *
    * @param statement signs the statement about the log line, for old events that lack one
    */
@@ -63,9 +65,21 @@ public final class EvidenceWriter {
             logged && signed.statement().isEmpty()
                 ? statement.apply(signed.line())
                 : signed.statement());
+    EvidenceFile covered =
+        stored.mandate().cover().map(cover -> file.under(cover.use(cover.content()))).orElse(file);
     return new ReleasedEvidence(
-        stored.mandate().cover().map(cover -> file.under(cover.use(cover.content()))).orElse(file),
+        stored.resolved().slice().isPresent()
+            ? ofEntry(stored.resolved(), covered, signed.signature(), 0)
+            : covered,
         logged ? LogRecord.ofLine(signed.line()).number("record") : ring.sequence());
+  }
+
+  /** Returns the evidence of the entry with this index in a slice, from that of any entry. */
+  public static EvidenceFile ofEntry(
+      ResolvedRequest slice, EvidenceFile any, Octets signatures, int index) {
+    return any.ofEntry(
+        Slice.first(slice.request()) + index,
+        signatures.split(KeyType.signatureBytes(slice.key())).get(index));
   }
 
   /** Signs a statement that a line is in this coordinator's audit log. */

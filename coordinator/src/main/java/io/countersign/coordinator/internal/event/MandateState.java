@@ -2,8 +2,11 @@ package io.countersign.coordinator.internal.event;
 
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Use;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import scala.collection.immutable.HashMap;
@@ -27,6 +30,11 @@ public record MandateState(
    * @param content as in {@link RequestEvent.Covered}
    */
   public record Cover(SignedRequest mandate, Octets content, int slot) {
+    /** Returns the slots of a use with this cover. */
+    public List<Integer> slots(SigningRequest use) {
+      return Slice.isOrder(use) ? Slice.slots(use) : List.of(slot);
+    }
+
     /** Returns the form that devices and evidence take. */
     public Use use(Octets mandateContent) {
       return new Use(mandate.jws().text(), mandateContent, slot);

@@ -1,5 +1,8 @@
 package io.countersign.coordinator.internal.event;
 
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.Refusal;
@@ -104,7 +107,8 @@ public sealed interface RequestEvent {
    * returns the signature before it, and only {@link Signed} can follow. Created only from a
    * verified {@link io.countersign.protocol.thresholdrsa.Signature} (I4).
    *
-   * @param partials the values of a parallel attempt; otherwise empty
+   * @param signature for a slice, those of its entries, one after another
+   * @param partials the values of a parallel attempt, or a slice's statements; otherwise empty
    * @param hops the values of a serial attempt, in order; otherwise empty
    * @param ringRecord sequence number of the configuration record under which it was checked
    * @param refused the standing refusals of the request, or of its batch or grant, for the log
@@ -183,7 +187,30 @@ public sealed interface RequestEvent {
   record Covered(String mandate, Octets content, int slot, long at) implements RequestEvent {}
 
   /**
-   * A slot of this grant was given to a document, or an entry of this batch was signed.
+   * The request is the order for a slice of its batch. Stored together with {@link Covered}.
+   *
+   * @param entries the JSON of each entry's request
+   */
+  record Sliced(List<Octets> entries, long at) implements RequestEvent {
+    public Sliced {
+      entries = List.copyOf(entries);
+    }
+
+    public static Sliced of(Slice slice, long at) {
+      return new Sliced(
+          slice.entries().stream().map(one -> Octets.of(Json.write(one))).toList(), at);
+    }
+
+    public Slice slice() {
+      return new Slice(
+          entries.stream()
+              .map(json -> Json.read("request", json.toByteArray(), SigningRequest.class))
+              .toList());
+    }
+  }
+
+  /**
+   * * A slot of this grant was given to a document, or an entry of this batch was signed.
    *
    * @param document identifies what the slot is for
    */

@@ -198,6 +198,22 @@ public record RequestState(
     if (event instanceof RequestEvent.Covered e) {
       return with(mandate.with(e, ring));
     }
+    if (event instanceof RequestEvent.Sliced e) {
+      return new RequestState(
+          Optional.of(resolved().with(e.slice())),
+          accepted,
+          approvals,
+          declined,
+          withdrawn,
+          attempts,
+          last,
+          running,
+          excluded,
+          combined,
+          ending,
+          history,
+          mandate);
+    }
     if (event instanceof RequestEvent.SlotUsed e) {
       return with(mandate.with(e));
     }

@@ -19,6 +19,7 @@ import io.countersign.protocol.evidence.internal.quorum.Comparison;
 import io.countersign.protocol.evidence.internal.request.CardRequests;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.internal.member.MemberCertificate;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.unwrap.UnwrapDocument;
@@ -44,6 +45,7 @@ public final class ResolvedRequest {
   private final Ring.KeySet key;
   private final SigningMode mode;
   private final PublicRecord record;
+  private final Optional<Slice> slice;
   private final List<String> unwanted;
   private volatile @Nullable Known known;
   private volatile @Nullable AdminDocument admin;
@@ -62,8 +64,13 @@ public final class ResolvedRequest {
       int attempt, int row, List<Integer> signers, OptionalInt grantSlot, SessionHeader header) {}
 
   private ResolvedRequest(
-      SignedRequest request, Optional<Octets> content, Ring.KeySet key, SigningMode mode) {
+      SignedRequest request,
+      Optional<Octets> content,
+      Ring.KeySet key,
+      SigningMode mode,
+      Optional<Slice> slice) {
     this.request = request;
+    this.slice = slice;
     this.content = content;
     this.key = key;
     this.mode = mode;
@@ -104,7 +111,8 @@ public final class ResolvedRequest {
    */
   public static ResolvedRequest of(SignedRequest signed, Optional<Octets> content, Ring ring) {
     Ring.KeySet key = keyOf(signed.request(), content, ring);
-    return new ResolvedRequest(signed, content, key, modeOf(signed.request(), key));
+    return new ResolvedRequest(
+        signed, content, key, modeOf(signed.request(), key), Optional.empty());
   }
 
   /**
@@ -126,6 +134,9 @@ public final class ResolvedRequest {
     if (MemberCertificate.isRequested(signed.request())) {
       MemberCertificate.require(ring, signed, content.orElse(null));
       return resolved;
+    }
+    if (Slice.isOrder(signed.request())) {
+      return resolved; // Its batch checks it, entry by entry.
     }
     Optional<SigningRule.Violation> violation = resolved.violation(ring);
     if (violation.isPresent()) {
@@ -155,7 +166,7 @@ public final class ResolvedRequest {
     }
     ResolvedRequest last = revised;
     if (last == null || !last.key.recordId().equals(latest.recordId())) {
-      last = new ResolvedRequest(request, content, latest, mode);
+      last = new ResolvedRequest(request, content, latest, mode, slice);
       revised = last;
     }
     return last;
@@ -170,7 +181,7 @@ public final class ResolvedRequest {
       return this;
     }
     return KeyEpochs.withKeyId(ring, sharing)
-        .map(epoch -> new ResolvedRequest(request, content, epoch, mode))
+        .map(epoch -> new ResolvedRequest(request, content, epoch, mode, slice))
         .orElse(this);
   }
 
@@ -264,7 +275,7 @@ public final class ResolvedRequest {
     if (MemberCertificate.isRequested(asked)) {
       return failure(() -> MemberCertificate.require(ring, request, content.orElse(null)));
     }
-    if (key.record().version() > 1 && !allowedByRevision) {
+    if (key.record().version() > 1 && !allowedByRevision && slice.isEmpty()) {
       Optional<SigningRule.Violation> violation = violation(ring);
       if (violation.isPresent()) {
         return Optional.of(
@@ -334,7 +345,7 @@ public final class ResolvedRequest {
     boolean record = ending instanceof RequestEvent.Signed && SigningRule.isRingRecord(request());
     return record || Mandate.isMandate(request())
         ? this
-        : new ResolvedRequest(request, Optional.empty(), key, mode);
+        : new ResolvedRequest(request, Optional.empty(), key, mode, slice);
   }
 
   /** Returns what the request allows. It must be a batch or grant. */
@@ -356,10 +367,40 @@ public final class ResolvedRequest {
     AccessPolicy.Limits limits = now.policy().limits(request().key());
     Demand last = demand;
     if (last == null || !last.limits().equals(limits)) {
-      last = new Demand(limits, Comparison.of(now, request, content));
+      last =
+          new Demand(
+              limits,
+              slice.isPresent()
+                  ? Comparison.ofAll(now, requests())
+                  : Comparison.of(now, request, content));
       demand = last;
     }
     return last.comparison();
+  }
+
+  ResolvedRequest with(Slice entries) {
+    return new ResolvedRequest(request, content, key, mode, Optional.of(entries));
+  }
+
+  /** Returns the entries, if this is the order for a slice. */
+  public Optional<Slice> slice() {
+    return slice;
+  }
+
+  /** Returns the request of each signature: its own, or those of its slice. */
+  public List<SigningRequest> requests() {
+    return slice.map(Slice::entries).orElse(List.of(request()));
+  }
+
+  /** Returns the session header under which one of {@link #requests} is signed in an attempt. */
+  public SessionHeader header(int attempt, SessionHeader voted, int index) {
+    if (slice.isEmpty()) {
+      return voted;
+    }
+    SigningRequest entry = requests().get(index);
+    return new AttemptPlan(
+            attempt, headerMode(), record.keyId(), record.epoch(), voted.row(), voted.signers())
+        .header(key, entry, Slice.id(entry));
   }
 
   public SignedRequest signed() {

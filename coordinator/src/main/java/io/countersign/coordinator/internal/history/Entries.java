@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -69,7 +70,26 @@ final class Entries {
         mandate.map(one -> one.request().purpose()).orElse(null),
         last instanceof RequestEvent.Signed made && RequestKind.of(request) != RequestKind.UNWRAP
             ? made.signature().sha256().hex()
-            : null);
+            : null,
+        null);
+  }
+
+  /**
+   * Returns the rows of an ended request: its own, or for a signed slice one for each entry.
+   *
+   * @param own the result of {@link #of}
+   */
+  static List<HistoryEntry> rows(HistoryEntry own, List<RequestEvent> events) {
+    Optional<RequestEvent.Sliced> sliced = all(events, RequestEvent.Sliced.class).findFirst();
+    if (sliced.isEmpty() || !(events.getLast() instanceof RequestEvent.Signed signed)) {
+      return List.of(own);
+    }
+    List<SigningRequest> entries = sliced.get().slice().entries();
+    List<Octets> signatures =
+        signed.signature().split(signed.signature().length() / entries.size());
+    return IntStream.range(0, entries.size())
+        .mapToObj(i -> own.ofEntry(entries.get(i), signatures.get(i)))
+        .toList();
   }
 
   /** Returns the files of a batch, and none for any other request. */

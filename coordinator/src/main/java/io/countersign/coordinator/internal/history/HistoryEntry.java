@@ -4,9 +4,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.request.GrantUses;
 import io.countersign.protocol.evidence.Seen;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.form.MayLack;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.internal.subject.NamedFile;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -26,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  * @param file stored only if the request has a subject
  * @param underKind {@code batch} or {@code grant}, if it uses one; not stored before 0.6.0
  * @param signatureSha256 of a signed request; not stored before 0.6.0
+ * @param slice for an entry of a batch that was signed in a slice, the id of that request
  */
-@MayLack({"title", "file", "underKind", "signatureSha256"})
+@MayLack({"title", "file", "underKind", "signatureSha256", "slice"})
 public record HistoryEntry(
     String id,
     String state,
@@ -49,7 +53,8 @@ public record HistoryEntry(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String title,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable NamedFile file,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String underKind,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String signatureSha256) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String signatureSha256,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String slice) {
 
   /**
    * An approval or refusal.
@@ -120,7 +125,40 @@ public record HistoryEntry(
         otherTitle,
         otherFile,
         otherKind,
-        signatureSha256);
+        signatureSha256,
+        slice);
+  }
+
+  /** Returns the row of one entry, from that of its signed slice. */
+  HistoryEntry ofEntry(SigningRequest entry, Octets signature) {
+    return new HistoryEntry(
+        Slice.id(entry).hex(),
+        state,
+        accepted,
+        ended,
+        key,
+        entry.purpose(),
+        entry.alg(),
+        requester,
+        entry.name(),
+        entry.size(),
+        entry.digest(),
+        note,
+        job,
+        under,
+        approvals,
+        refusals,
+        reason,
+        null,
+        NamedFile.stated(entry).orElse(null),
+        underKind,
+        signature.sha256().hex(),
+        id);
+  }
+
+  /** Returns the id under which the journal has its events. */
+  String journalId() {
+    return slice == null ? id : slice;
   }
 
   /** Returns the time by which it is filtered: its end, or its acceptance while it is open. */
@@ -149,10 +187,12 @@ public record HistoryEntry(
   Stream<String> hashes() {
     return Stream.of(
             id,
+            journalId(),
             digest,
             under,
             file == null ? "" : file.sha256(),
             signatureSha256 == null ? "" : signatureSha256)
-        .filter(hash -> !hash.isEmpty());
+        .filter(hash -> !hash.isEmpty())
+        .distinct();
   }
 }

@@ -155,7 +155,9 @@ final class HistoryIndexer {
         List<RequestEvent> events = events(source, id);
         // Without events it was archived just now, and the next call reads that archive.
         if (!events.isEmpty()) {
-          store.add(entry(id, events, ""));
+          for (HistoryEntry row : Entries.rows(entry(id, events, ""), events)) {
+            store.add(row);
+          }
         }
       }
     }
@@ -178,12 +180,12 @@ final class HistoryIndexer {
 
   /** Returns an ended request's events from wherever they are; none if its archive is gone. */
   List<RequestEvent> ofEnded(HistoryEntry entry) throws IOException {
-    List<RequestEvent> events = inJournal(entry.id());
+    List<RequestEvent> events = inJournal(entry.journalId());
     for (String name : likelyFirst(entry)) {
       if (endsAs(events, entry)) {
         break;
       }
-      events = events(archive(name), entry.id());
+      events = events(archive(name), entry.journalId());
     }
     return endsAs(events, entry) ? events : List.of();
   }

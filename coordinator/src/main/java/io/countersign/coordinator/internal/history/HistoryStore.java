@@ -168,11 +168,14 @@ final class HistoryStore implements Closeable {
     }
   }
 
-  /** Returns a request's latest entry that ended within these times. */
+  /** Returns a request's latest entry that ended within these times; for a slice, its last. */
   Optional<Row> find(String id, long since, long until) throws IOException {
     Search search = new Search(List.of(Terms.hash(id)), since, until);
     Predicate<HistoryEntry> same =
-        entry -> entry.id().equals(id) && since <= entry.ended() && entry.ended() <= until;
+        entry ->
+            (entry.id().equals(id) || entry.journalId().equals(id))
+                && since <= entry.ended()
+                && entry.ended() <= until;
     return before(size(), search, same, 1).stream().findFirst();
   }
 

@@ -52,7 +52,7 @@ public final class RequestHistory implements Extension {
   private final Turns turns;
   private final HistoryPager pager = new HistoryPager();
   private volatile @Nullable Sources sources;
-  private volatile boolean archived;
+
   private volatile @Nullable List<String> archivesRead;
   private @Nullable HistoryIndexer indexer;
   private String lastFailure = "";
@@ -125,22 +125,6 @@ public final class RequestHistory implements Extension {
           }
           return pager.page(current, views, call);
         });
-  }
-
-  /**
-   * Returns true if there is an archive, or the history has read one. Otherwise the journal has all
-   * requests. Lists a local directory.
-   */
-  public boolean hasArchived() {
-    Sources given = sources;
-    if (given != null && !archived) {
-      try {
-        archived = !ArchiveBatch.archivesIn(given.folder()).isEmpty();
-      } catch (IOException e) {
-        return true; // The search reports it.
-      }
-    }
-    return archived;
   }
 
   /**
@@ -253,9 +237,7 @@ public final class RequestHistory implements Extension {
     boolean done = current.catchUp(turn());
     List<String> read = current.store().checkpoint().archives();
     archivesRead = read;
-    if (!read.isEmpty()) {
-      archived = true;
-    }
+
     lastFailure = "";
     return done;
   }

@@ -196,7 +196,8 @@ final class Attempts {
         && deadline.compareTo(LONGEST_FROST_VOTE) > 0) {
       deadline = LONGEST_FROST_VOTE;
     }
-    ask(step, new Phase.Voting(all(step, signers, deadline.plus(transferTime(step))), Map.of()));
+    Duration extra = transferTime(step).plus(SliceRound.checkingTime(step));
+    ask(step, new Phase.Voting(all(step, signers, deadline.plus(extra)), Map.of()));
   }
 
   /** Returns the extra time for a CRL that is sent in pieces: enough for 2 Mbit/s. */
@@ -250,8 +251,12 @@ final class Attempts {
       return new DeviceProtocol.SignHop(id, plan.attempt(), plan.header(), p.votes(), p.hops());
     }
     if (phase instanceof Phase.Proving p) {
+      var prove = new DeviceProtocol.Prove(id, plan.attempt(), plan.header());
+      if (step.resolved().slice().isPresent()) {
+        return new DeviceProtocol.ProveEntry(prove, p.entry());
+      }
       return p.hops().isEmpty()
-          ? new DeviceProtocol.Prove(id, plan.attempt(), plan.header())
+          ? prove
           : new DeviceProtocol.ProveHop(
               id, plan.attempt(), plan.header(), p.hops().subList(0, p.hops().size() - 1));
     }

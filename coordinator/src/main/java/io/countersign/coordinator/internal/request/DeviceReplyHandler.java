@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.evidence.internal.key.Contributions;
 import io.countersign.protocol.evidence.internal.request.Refusals;
+import io.countersign.protocol.internal.ed25519.NonceCommitment;
 import io.countersign.protocol.internal.policy.RevocationRule;
 import io.countersign.protocol.thresholdrsa.Culprit;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
@@ -93,11 +94,14 @@ final class DeviceReplyHandler {
     }
     HeaderHash header = new HeaderHash(message.header());
     Ring.Party voter = step.ring().party(step.resolved().nameOf(device)).orElseThrow();
-    if (!Contributions.isVote(step.resolved().key(), voter, header, device, message.signature())) {
+    int commitmentBytes = step.resolved().requests().size() * NonceCommitment.BYTES;
+    if (!Contributions.isVote(
+        step.resolved().key(), voter, header, device, message.signature(), commitmentBytes)) {
       Attempts.failBecauseOf(step, device, "vote:signature");
       return;
     }
-    if (!Contributions.hasValidPoints(message.signature())) {
+    // The signers check a slice's many points anyway, and the coordinator only if one objects.
+    if (step.resolved().slice().isEmpty() && !Contributions.hasValidPoints(message.signature())) {
       Attempts.failBecauseOf(step, device, "vote:commitment");
       return;
     }
@@ -130,6 +134,14 @@ final class DeviceReplyHandler {
     if (phase instanceof Phase.Proving) {
       Proofs.withoutProof(step, device);
       return;
+    }
+    if (phase instanceof Phase.Releasing releasing && refusal.check().equals("vote:commitment")) {
+      for (Vote vote : releasing.votes()) {
+        if (!Contributions.hasValidPoints(vote.signature())) {
+          Attempts.failBecauseOf(step, vote.device(), refusal.check());
+          return;
+        }
+      }
     }
     String name = step.resolved().nameOf(device);
     String reason = name + " refused: " + refusal.check() + ": " + refusal.detail();
@@ -206,10 +218,10 @@ final class DeviceReplyHandler {
     Phase phase = step.progress().phase();
     if (outcome instanceof CombineOutcome.Combined combined
         && phase instanceof Phase.Combining values) {
-      finish(step, values, combined.signature().octets());
-    } else if (outcome instanceof CombineOutcome.NeedsProofs
+      finish(step, SliceRound.stored(step, values), combined.octets());
+    } else if (outcome instanceof CombineOutcome.NeedsProofs(int entry)
         && phase instanceof Phase.Combining values) {
-      ParallelRound.prove(step, values);
+      ParallelRound.prove(step, values, entry);
     } else if (outcome instanceof CombineOutcome.Blamed blamed) {
       onBlamed(step, phase instanceof Phase.Blaming b ? b.accuser() : 0, blamed);
     } else if (outcome instanceof CombineOutcome.Broken broken) {

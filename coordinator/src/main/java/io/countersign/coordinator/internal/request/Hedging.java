@@ -67,9 +67,13 @@ final class Hedging {
     }
   }
 
-  /** Returns false for a CRL that is sent in pieces, to which the usual latencies do not apply. */
+  /**
+   * Returns false for a slice, or a CRL that is sent in pieces, to which the usual latencies do not
+   * apply.
+   */
   private static boolean isUsual(TransitionBuilder step) {
-    return step.resolved().content().map(Octets::length).orElse(0) <= Wire.MAX_CONTENT;
+    return step.resolved().slice().isEmpty()
+        && step.resolved().content().map(Octets::length).orElse(0) <= Wire.MAX_CONTENT;
   }
 
   /** Returns the only signer still awaited, if the request may hedge against it. */

@@ -44,7 +44,10 @@ final class ParallelRound {
     Attempts.ask(
         step,
         new Phase.Releasing(
-            votes, Attempts.all(step, asked, step.limits().partialDeadline()), partials));
+            votes,
+            Attempts.all(
+                step, asked, step.limits().partialDeadline().plus(SliceRound.computingTime(step))),
+            partials));
   }
 
   private static int nextInChain(
@@ -106,8 +109,13 @@ final class ParallelRound {
   private static Octets signedBytes(
       TransitionBuilder step, Phase.Releasing phase, RequestEvent.Partial partial) {
     HeaderHash header = Attempts.header(step).hash();
+    if (step.resolved().slice().isPresent()) {
+      return Contributions.receipt(
+          header, partial.device(), SliceRound.statement(step, phase.votes(), partial));
+    }
     if (KeyType.of(step.resolved().key()).needsNonces()) {
-      return Contributions.frostPartial(header, partial.device(), commitments(phase), partial.y());
+      return Contributions.frostPartial(
+          header, partial.device(), commitments(phase.votes()), partial.y());
     }
     if (!step.resolved().isUnwrap()) {
       PublicRecord record = step.resolved().record();
@@ -141,6 +149,10 @@ final class ParallelRound {
       DeviceReplyHandler.finish(step, values, sealed(step, partials));
       return;
     }
+    if (step.resolved().slice().isPresent()) {
+      compute(step, SliceRound.job(step, values));
+      return;
+    }
     compute(
         step,
         switch (KeyType.of(step.resolved().key())) {
@@ -153,7 +165,7 @@ final class ParallelRound {
           case ED25519 ->
               new CombineJob.Aggregate(
                   step.resolved(),
-                  commitments(phase),
+                  commitments(phase.votes()),
                   partials.stream()
                       .collect(
                           Collectors.toMap(RequestEvent.Partial::device, RequestEvent.Partial::y)));
@@ -161,14 +173,15 @@ final class ParallelRound {
   }
 
   /** Asks every signer for a proof of correctness. This happens only after combining has failed. */
-  static void prove(TransitionBuilder step, Phase.Combining phase) {
+  static void prove(TransitionBuilder step, Phase.Combining phase, int entry) {
     List<Integer> signers = Attempts.plan(step.stored()).signers();
     Attempts.ask(
         step,
         new Phase.Proving(
-            phase.partials(),
+            SliceRound.ofEntry(step, phase.partials(), entry),
             List.of(),
             0,
+            entry,
             Attempts.all(step, signers, step.limits().partialDeadline()),
             Map.of()));
   }
@@ -188,8 +201,8 @@ final class ParallelRound {
         .toList();
   }
 
-  private static Map<Integer, Octets> commitments(Phase.Releasing phase) {
-    return phase.votes().stream()
+  static Map<Integer, Octets> commitments(List<Vote> votes) {
+    return votes.stream()
         .collect(
             Collectors.toMap(Vote::device, vote -> Contributions.commitment(vote.signature())));
   }

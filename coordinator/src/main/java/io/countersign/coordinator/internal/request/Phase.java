@@ -85,11 +85,13 @@ public sealed interface Phase {
    * whose hop had none in serial mode. One of {@code partials} and {@code hops} is empty.
    *
    * @param accuser as in {@link Blaming}
+   * @param entry the index of a slice's entry whose values these are; otherwise 0
    */
   record Proving(
       List<RequestEvent.Partial> partials,
       List<Hop> hops,
       int accuser,
+      int entry,
       Map<Integer, Pending> waiting,
       Map<Integer, ProofOfCorrectness> proofs)
       implements Phase {
@@ -102,12 +104,17 @@ public sealed interface Phase {
 
     @Override
     public Phase waitingFor(Map<Integer, Pending> others) {
-      return new Proving(partials, hops, accuser, others, proofs);
+      return new Proving(partials, hops, accuser, entry, others, proofs);
     }
 
     Proving with(int device, ProofOfCorrectness proof) {
       return new Proving(
-          partials, hops, accuser, With.out(waiting, device), With.entry(proofs, device, proof));
+          partials,
+          hops,
+          accuser,
+          entry,
+          With.out(waiting, device),
+          With.entry(proofs, device, proof));
     }
   }
 

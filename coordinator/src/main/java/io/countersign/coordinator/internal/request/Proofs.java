@@ -37,7 +37,9 @@ final class Proofs {
   static void blameWhenAllAnswered(TransitionBuilder step) {
     if (step.progress().phase() instanceof Phase.Proving phase && phase.waiting().isEmpty()) {
       step.phase(new Phase.Blaming(phase.accuser()));
-      SessionHeader header = Attempts.header(step);
+      SessionHeader header =
+          step.resolved()
+              .header(Attempts.plan(step.stored()).attempt(), Attempts.header(step), phase.entry());
       ParallelRound.compute(
           step,
           phase.hops().isEmpty()

@@ -237,7 +237,8 @@ public final class QuorumView {
     return stored
         .mandate()
         .cover()
-        .map(cover -> Quorum.ofUse(ring, cover.mandate().request(), request, device))
+        .map(cover ->
+            Quorum.ofUse(ring, cover.mandate().request(), stored.resolved().requests(), device))
         .orElseGet(() -> Quorum.of(ring, request, device));
   }
 

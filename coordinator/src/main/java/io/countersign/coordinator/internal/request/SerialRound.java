@@ -78,7 +78,7 @@ final class SerialRound {
             .map(DeviceProtocol.Hop::device)
             .toList();
     Map<Integer, Pending> waiting = Attempts.all(step, unproven, step.limits().hopDeadline());
-    Attempts.ask(step, new Phase.Proving(List.of(), phase.hops(), accuser, waiting, Map.of()));
+    Attempts.ask(step, new Phase.Proving(List.of(), phase.hops(), accuser, 0, waiting, Map.of()));
     Proofs.blameWhenAllAnswered(step);
   }
 

@@ -7,8 +7,17 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Use;
+import io.countersign.protocol.evidence.internal.quorum.Comparison;
+import io.countersign.protocol.evidence.internal.quorum.Quorum;
+import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Grant;
+import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.evidence.internal.request.Slice;
+import io.countersign.protocol.internal.policy.SliceRule;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -24,12 +33,14 @@ public final class Slots {
    * @param mandate the state of a request of the use's requester
    * @param entry the entry of a batch that the requester named
    * @throws EvidenceException {@code mandate:parent}, {@code mandate:ended}, {@code
-   *     mandate:not-approved}, {@code mandate:used-up}; those of {@link Use#check}
+   *     mandate:not-approved}, {@code mandate:used-up}, {@code mandate:slot-used}; those of {@link
+   *     Use#check} and {@link SliceRule}
    */
   public static int admit(
       RequestState mandate,
       QuorumView view,
       SignedRequest use,
+      Optional<Octets> content,
       OptionalInt entry,
       Ring ring,
       Instant now) {
@@ -52,10 +63,44 @@ public final class Slots {
             ? ofGrant(mandate, grant, use, entry)
             : entry.orElseThrow(
                 () -> new EvidenceException("mandate:slot", "a use of a batch must name its slot"));
-    var _ =
+    Mandate terms =
         new Use(resolved.signed().jws().text(), resolved.content().orElseThrow(), slot)
             .check(use, ring, now);
+    if (terms.terms() instanceof Batch) {
+      requireUnsigned(
+          mandate, Slice.isOrder(use.request()) ? Slice.slots(use.request()) : List.of(slot));
+    }
+    if (Slice.isOrder(use.request())) {
+      requireApproved(
+          view,
+          resolved,
+          SliceRule.require(ring, resolved.key(), use, terms, content.orElse(Octets.EMPTY), now));
+    }
     return slot;
+  }
+
+  /** An entry has one signature, whether it was asked for alone or in a slice (I6). */
+  private static void requireUnsigned(RequestState batch, List<Integer> slots) {
+    for (int slot : slots) {
+      if (batch.mandate().slotOf(Integer.toString(slot)).isPresent()) {
+        throw new EvidenceException(
+            "mandate:slot-used",
+            "entry %d of the batch is signed already: ask for it as before".formatted(slot + 1));
+      }
+    }
+  }
+
+  /** Refuses a slice that would wait for approvals which only some of its entries lack. */
+  private static void requireApproved(QuorumView view, ResolvedRequest batch, Slice slice) {
+    Comparison needed = Comparison.ofAll(view.ring(), slice.entries());
+    for (String device : view.devices()) {
+      Quorum quorum = Quorum.ofUse(view.ring(), batch.request(), slice.entries(), device);
+      view.approvals(device)
+          .forEach((agent, approval) -> {
+            needed.require(approval);
+            view.ring().agent(agent, device).ifPresent(quorum::requireEntitled);
+          });
+    }
   }
 
   private static int ofGrant(

@@ -5,7 +5,9 @@ import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.quorum.Quorum;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.util.ArrayList;
@@ -26,6 +28,12 @@ final class Uses {
     Octets content = under.mandate().resolved().content().orElseThrow();
     Octets copy = content.length() <= COPIED_BYTES_MAX ? content : Octets.EMPTY;
     step.emit(new RequestEvent.Covered(mandate, copy, under.slot(), step.seconds()));
+    SigningRequest use = step.resolved().request();
+    if (Slice.isOrder(use)) {
+      step.emit(
+          RequestEvent.Sliced.of(
+              Slice.of(under.mandate().resolved().mandate(), use), step.seconds()));
+    }
     onMandate(step, under.mandate());
   }
 

@@ -6,6 +6,7 @@ import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.health.HealthBoard;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -49,10 +50,11 @@ public final class Counters {
    * @param took time since the request was accepted
    */
   public synchronized void stored(List<RequestEvent> events, RequestState after, Duration took) {
+    List<SigningRequest> requests = after.resolved().requests(); // A slice counts as its entries.
     for (RequestEvent event : events) {
       if (event instanceof RequestEvent.Accepted) {
-        accepted++;
-        activity.accepted();
+        accepted += requests.size();
+        requests.forEach(_ -> activity.accepted());
       } else if (event instanceof RequestEvent.AttemptPlanned) {
         attempts++;
       } else if (event instanceof RequestEvent.AttemptFailed failed) {
@@ -61,19 +63,24 @@ public final class Counters {
             .filter(RequestEvent.Exclusion::culprit)
             .forEach(e -> add(culprits, after.resolved().nameOf(e.device()) + ' ' + e.check()));
       } else if (event instanceof RequestEvent.Combined made) {
-        partials += after.resolved().isUnwrap() ? 0 : made.partials().size() + made.hops().size();
+        partials +=
+            after.resolved().isUnwrap()
+                ? 0
+                : (long) requests.size() * made.partials().size() + made.hops().size();
       } else if (event instanceof RequestEvent.Signed && after.resolved().isUnwrap()) {
         unsigned(RequestView.COMPLETED);
       } else if (event instanceof RequestEvent.Signed) {
-        signed(took);
-        add(ended, RequestView.SIGNED);
+        requests.forEach(_ -> signed(took));
+        requests.forEach(_ -> add(ended, RequestView.SIGNED));
       } else if (event instanceof RequestEvent.Failed) {
-        unsigned(RequestView.REFUSED);
+        requests.forEach(_ -> unsigned(RequestView.REFUSED));
       } else if (event instanceof RequestEvent.Expired) {
-        unsigned(after.isCompleted() ? RequestView.COMPLETED : RequestView.EXPIRED);
+        requests.forEach(
+            _ -> unsigned(after.isCompleted() ? RequestView.COMPLETED : RequestView.EXPIRED));
       } else if (!(event instanceof RequestEvent.ApprovalsGathered
           || event instanceof RequestEvent.AgentDeclined
           || event instanceof RequestEvent.Covered
+          || event instanceof RequestEvent.Sliced
           || event instanceof RequestEvent.SlotUsed
           || event instanceof RequestEvent.AnswerGiven
           || event instanceof RequestEvent.AnswersChecked

@@ -53,6 +53,7 @@ class HistoryStoreTest {
         null,
         null,
         null,
+        null,
         null);
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.coordinator.MandateSamples;
+import io.countersign.coordinator.Releases;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.Rings;
 import io.countersign.coordinator.internal.event.RequestEvent;
@@ -55,7 +56,8 @@ class MandatesTest {
   }
 
   private int admit(SignedRequest request, OptionalInt slot, Instant now) {
-    return Slots.admit(parent.stored, parent.last.quorumView(), request, slot, RING.ring(), now);
+    return Slots.admit(
+        parent.stored, parent.last.quorumView(), request, Optional.empty(), slot, RING.ring(), now);
   }
 
   @Test
@@ -100,6 +102,46 @@ class MandatesTest {
     parent.feed(new RequestInput.EntriesSigned(List.of(1, 0)));
     assertThat(parent.stored.isCompleteBatch()).isTrue();
     assertThat(parent.stored.isEnded()).isTrue();
+  }
+
+  @Test
+  void aWrongValueFailsItsSliceAndItsProofNamesTheCulprit() {
+    Mandate batch = samples.batch(3);
+    approve(batch);
+    parent.agree(3);
+    use.feed(
+        new RequestInput.Submitted(
+            samples.order(batch, 0, 0, 1, 2),
+            Optional.of(MandateSamples.content(0, 1, 2)),
+            List.of(),
+            Optional.of(new RequestInput.Under(parent.stored, 0))));
+    String liar = use.stored.signerNames().getFirst();
+    use.devices.get(liar).lie();
+
+    use.answerAll(); // Votes.
+    use.answerAll(); // Values.
+    use.compute();
+    assertThat(use.questions().get(liar))
+        .isInstanceOfSatisfying(
+            DeviceProtocol.ProveEntry.class, asked -> assertThat(asked.entry()).isEqualTo(2));
+    use.answerAll();
+    use.compute();
+    use.answerAll();
+    use.answerAll();
+    use.compute();
+
+    assertThat(use.view().state()).isEqualTo(RequestView.SIGNED);
+    assertThat(use.view().culprits())
+        .extracting(RequestView.CulpritView::device)
+        .containsExactly(liar);
+    Octets signatures = use.stored.signature().orElseThrow();
+    use.restart();
+    assertThat(Releases.verify(use.stored.resolved(), signatures, () -> null).octets())
+        .isEqualTo(signatures);
+    List<Octets> each = signatures.split(signatures.length() / 3);
+    assertThatThrownBy(
+            () -> Releases.verify(use.stored.resolved(), Octets.join(each.reversed()), () -> null))
+        .isInstanceOf(IllegalStateException.class);
   }
 
   @Test

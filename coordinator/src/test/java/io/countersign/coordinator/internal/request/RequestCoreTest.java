@@ -1286,8 +1286,7 @@ class RequestCoreTest {
       byte[] altered = bench.stored.signature().orElseThrow().toByteArray();
       altered[altered.length - 1] ^= 1;
 
-      assertThatThrownBy(() ->
-              Releases.verify(resolved.key(), resolved.request(), Octets.of(altered), NO_EVIDENCE))
+      assertThatThrownBy(() -> Releases.verify(resolved, Octets.of(altered), NO_EVIDENCE))
           .isInstanceOf(IllegalStateException.class);
     }
 
@@ -1379,11 +1378,7 @@ class RequestCoreTest {
   private static void assertVerifies(RequestBench bench) {
     ResolvedRequest resolved = bench.stored.resolved();
     assertThat(
-            Releases.verify(
-                    resolved.key(),
-                    resolved.request(),
-                    bench.stored.signature().orElseThrow(),
-                    NO_EVIDENCE)
+            Releases.verify(resolved, bench.stored.signature().orElseThrow(), NO_EVIDENCE)
                 .octets()
                 .length())
         .isEqualTo(256);

@@ -15,8 +15,16 @@ import java.util.Optional;
  *
  * @param signature unverified, and empty unless the request is signed
  * @param json the whole answer
+ * @param slice for an entry of a batch that was signed in a slice, its place there
  */
-public record Answer(RequestStatus status, Octets signature, Octets json) {
+public record Answer(RequestStatus status, Octets signature, Octets json, Optional<InSlice> slice) {
+  /** The id of a slice's order, and an entry's slot in the batch. */
+  public record InSlice(String order, int slot) {}
+
+  public Answer(RequestStatus status, Octets signature, Octets json) {
+    this(status, signature, json, Optional.empty());
+  }
+
   private record Fields(
       String id,
       String state,

@@ -99,12 +99,10 @@ public record BatchItems(List<Prepared> stored, Source source) {
     return stored.stream().map(Prepared::toBeSigned).toList();
   }
 
-  /** Returns the number of bytes that an item's request encloses. */
-  long enclosedBytes(int slot) {
+  /** Returns true if an item's request encloses its document. */
+  boolean isEnclosed(int slot) {
     Prepared item = stored.get(slot);
-    boolean enclosed =
-        item.toBeSigned().content().isPresent() || item.state().containsKey(LEFT_OUT);
-    return enclosed ? item.toBeSigned().size() : 0;
+    return item.toBeSigned().content().isPresent() || item.state().containsKey(LEFT_OUT);
   }
 
   /**

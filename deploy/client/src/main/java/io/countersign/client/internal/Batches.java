@@ -1,15 +1,12 @@
 package io.countersign.client.internal;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
@@ -27,12 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -42,16 +33,6 @@ import java.util.stream.Stream;
  * any machine of the requester that has the latter can resume.
  */
 public final class Batches {
-  /** Entries in progress. Nodes batch their messages and syncs only if there are many. */
-  private static final int MOST_AT_ONCE = 64;
-
-  private static final int LEAST_AT_ONCE = 8;
-
-  /**
-   * An entry that is sent alone takes a connection, whose handshake pays only over several entries.
-   */
-  private static final int ENTRIES_PER_CONNECTION = 8;
-
   /** A longer document takes one of the few uploads that a coordinator allows a requester. */
   static final int SHORT_BYTES = 8 * 1024;
 
@@ -316,133 +297,7 @@ public final class Batches {
     if (!Submitter.isApproved(batch) && !batch.status().state().equals("completed")) {
       return new Result(batch, Collections.nCopies(count, Optional.empty()));
     }
-    Entries entries =
-        new Entries(access, mandate, items, batch, deadline, new Uploads(), new AtomicBoolean());
-    Ranges ranges = entries.ranges();
-    List<Callable<Answer>> calls =
-        IntStream.range(0, count)
-            .<Callable<Answer>>mapToObj(slot -> () -> entries.sign(slot, ranges))
-            .toList();
-    int atOnce = Math.max(LEAST_AT_ONCE, Math.min(MOST_AT_ONCE, count / ENTRIES_PER_CONNECTION));
-    return new Result(batch, all(calls, atOnce, each));
-  }
-
-  /**
-   * The signing of an approved batch's entries.
-   *
-   * @param stalled set once an entry could not be finished, after which the others do not wait
-   */
-  private record Entries(
-      RingAccess access,
-      Mandate mandate,
-      BatchItems items,
-      Answer batch,
-      Instant deadline,
-      Uploads uploads,
-      AtomicBoolean stalled) {
-    Ranges ranges() {
-      return new Ranges(
-          Ranges.plan(items.stored().size(), items::enclosedBytes),
-          uploads,
-          slot -> submission(slot, items.restored(slot).toBeSigned()),
-          range ->
-              access
-                  .coordinators()
-                  .post("/v1/requests/range", Submitter.ENTRY_HELD, Map.of("entries", range)));
-    }
-
-    private Map<String, Object> submission(int slot, ToBeSigned item) {
-      return Coordinators.submission(
-          access.pending().sign(request(slot, item)).jws().text(),
-          item.content().orElse(null),
-          Map.of("mandate", mandate.parent().id().hex(), "slot", slot));
-    }
-
-    Answer sign(int slot, Ranges ranges) throws InterruptedException {
-      Optional<Answer> ended = stalled.get() ? Optional.empty() : ranges.ended(slot);
-      if (ended.isPresent()) {
-        return ended.get();
-      }
-      return items.enclosedBytes(slot) > SHORT_BYTES
-          ? uploads.inTurn(() -> signAlone(slot))
-          : signAlone(slot);
-    }
-
-    private Answer signAlone(int slot) throws InterruptedException {
-      ToBeSigned item = items.restored(slot).toBeSigned();
-      SignedRequest use = access.pending().sign(request(slot, item));
-      Duration left = Duration.between(Instant.now(), deadline);
-      Duration wait =
-          stalled.get() ? Duration.ZERO : Collections.max(List.of(left, Submitter.ENTRY_WAIT));
-      String id = mandate.parent().id().hex();
-      try {
-        Answer answer = access.submitter().sendEntry(use, item.content(), id, slot, wait);
-        if (!answer.status().hasEnded()) {
-          stalled.set(true);
-        }
-        return answer;
-      } catch (ClientException e) {
-        if (e.status() != Refusals.STATUS) {
-          stalled.set(true);
-          throw e;
-        }
-        return rejected(use, String.valueOf(e.getMessage()));
-      }
-    }
-
-    private SigningRequest request(int slot, ToBeSigned item) {
-      SigningRequest entry = mandate.entries().get(slot);
-      return new SigningRequest(
-          entry.v(),
-          entry.key(),
-          entry.purpose(),
-          entry.alg(),
-          entry.mode(),
-          entry.digest(),
-          entry.size(),
-          entry.name(),
-          item.content().isPresent() ? SigningRequest.FORM_CONTENT : SigningRequest.FORM_DIGEST,
-          entry.requester(),
-          entry.notBefore(),
-          entry.notAfter(),
-          entry.nonce(),
-          entry.note(),
-          entry.loseKeys(),
-          entry.subject());
-    }
-
-    /** Describes an entry that the coordinator did not accept, in the form of a refused request. */
-    private Answer rejected(SignedRequest use, String reason) {
-      ObjectNode view =
-          Json.readIgnoringUnknown("api", batch.json().toByteArray(), ObjectNode.class);
-      view.put("id", use.id().hex())
-          .put("name", use.request().name())
-          .put("digest", use.request().digest())
-          .put("size", use.request().size())
-          .put("state", "refused")
-          .put("canSucceed", false)
-          .put("reason", reason);
-      return Answer.of(Json.write(view));
-    }
-  }
-
-  private static List<Optional<Answer>> all(List<Callable<Answer>> calls, int atOnce, Listener each)
-      throws InterruptedException {
-    ExecutorService threads = Executors.newFixedThreadPool(atOnce);
-    try {
-      List<Optional<Answer>> results = new ArrayList<>();
-      for (Future<Answer> result : calls.stream().map(threads::submit).toList()) {
-        Answer use = result.get();
-        each.answered(results.size(), use);
-        results.add(Optional.of(use));
-      }
-      return results;
-    } catch (ExecutionException e) {
-      throw e.getCause() instanceof RuntimeException failure
-          ? failure
-          : new IllegalStateException(e);
-    } finally {
-      threads.shutdownNow();
-    }
+    return new Result(
+        batch, new BatchCollector(access, mandate, items, batch, deadline).collect(each));
   }
 }

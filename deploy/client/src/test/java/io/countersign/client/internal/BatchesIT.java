@@ -53,7 +53,7 @@ class BatchesIT {
         .isEqualTo(Batches.releaseList(items, /* subjects= */ true));
     for (int slot : List.of(0, 997, 998, 999)) {
       assertThat(read.restored(slot)).isEqualTo(new Prepared(items.get(slot)));
-      assertThat(read.enclosedBytes(slot)).isEqualTo(Math.max(0, items.get(slot).size()));
+      assertThat(read.isEnclosed(slot)).isEqualTo(items.get(slot).content().isPresent());
     }
   }
 

@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.Contributions;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.ed25519.NonceCommitment;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -57,7 +58,13 @@ public record ConsentVotes(String request, int attempt, String mode, int row, Li
 
         check(
             !voter.revoked()
-                && Contributions.isVote(key, voter, header.hash(), vote.device(), vote.signature()),
+                && Contributions.isVote(
+                    key,
+                    voter,
+                    header.hash(),
+                    vote.device(),
+                    vote.signature(),
+                    NonceCommitment.BYTES),
             voter.name() + " has no valid vote for it");
       }
     } catch (EvidenceException | CheckFailed e) {

@@ -1,5 +1,6 @@
 package io.countersign.protocol.internal.ed25519;
 
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -14,6 +15,11 @@ public record NonceCommitment(Point hiding, Point binding) {
     return new NonceCommitment(
         Point.decode(Arrays.copyOf(bytes, Point.BYTES)),
         Point.decode(Arrays.copyOfRange(bytes, Point.BYTES, bytes.length)));
+  }
+
+  /** Returns the signer's share of the group commitment. */
+  Point share(BigInteger bindingFactor) {
+    return hiding.plus(binding.times(bindingFactor));
   }
 
   public byte[] encode() {

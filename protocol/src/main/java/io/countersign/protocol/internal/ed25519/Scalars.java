@@ -71,7 +71,7 @@ public final class Scalars {
     return ("FROST-ED25519-SHA512-v1" + function).getBytes(StandardCharsets.US_ASCII);
   }
 
-  static BigInteger number(byte[] littleEndian) {
+  public static BigInteger number(byte[] littleEndian) {
     return new BigInteger(1, Arrays.reverse(littleEndian));
   }
 

@@ -30,7 +30,8 @@ public final class SigningPackage {
       byte[] key,
       Map<Integer, NonceCommitment> commitments,
       byte[] messageHash,
-      Function<Point, BigInteger> challengeOf) {
+      Function<Point, BigInteger> challengeOf,
+      Map<Integer, Function<BigInteger, Point>> shortcuts) {
     this.messageHash = messageHash;
     ByteBuffer list =
         ByteBuffer.allocate(commitments.size() * (Scalars.BYTES + NonceCommitment.BYTES));
@@ -41,7 +42,7 @@ public final class SigningPackage {
       BigInteger factor =
           Scalars.hash(Scalars.domain("rho"), key, messageHash, listHash, identifier(signer));
       bindingFactors.put(signer, factor);
-      commitmentShares.put(signer, one.hiding().plus(one.binding().times(factor)));
+      commitmentShares.put(signer, shortcuts.getOrDefault(signer, one::share).apply(factor));
     });
     this.groupCommitment = commitmentShares.values().stream().reduce(Point.IDENTITY, Point::plus);
     this.challenge = challengeOf.apply(groupCommitment);
@@ -52,11 +53,24 @@ public final class SigningPackage {
    */
   public static SigningPackage of(
       byte[] key, Map<Integer, NonceCommitment> commitments, byte[] message) {
+    return of(key, commitments, message, Map.of());
+  }
+
+  /**
+   * @param shortcuts by index, a faster {@link NonceCommitment#share}. A signer knows its nonces,
+   *     so its own share is a multiple of the base point
+   */
+  public static SigningPackage of(
+      byte[] key,
+      Map<Integer, NonceCommitment> commitments,
+      byte[] message,
+      Map<Integer, Function<BigInteger, Point>> shortcuts) {
     return new SigningPackage(
         key,
         commitments,
         Scalars.sha512(Scalars.domain("msg"), message),
-        commitment -> Scalars.hash(commitment.encode(), key, message));
+        commitment -> challenge(commitment.encode(), key, message),
+        shortcuts);
   }
 
   /**
@@ -66,24 +80,30 @@ public final class SigningPackage {
   public static SigningPackage ofSummary(
       byte[] key, Map<Integer, NonceCommitment> commitments, byte[] summary) {
     return new SigningPackage(
-        key, commitments, Arrays.copyOf(summary, HASH_BYTES), commitment -> challengeIn(summary));
+        key,
+        commitments,
+        Arrays.copyOf(summary, HASH_BYTES),
+        commitment -> challengeIn(summary),
+        Map.of());
   }
 
-  /**
-   * Returns true if the signature satisfies the verification equation for a summary's challenge.
-   */
-  public static boolean answers(Point key, byte[] summary, byte[] signature) {
+  /** Returns true if the signature satisfies the verification equation for a challenge. */
+  public static boolean answers(Point key, BigInteger challenge, byte[] signature) {
     if (signature.length != Ed25519Keys.SIGNATURE_BYTES) {
       return false;
     }
     BigInteger z = Scalars.number(Arrays.copyOfRange(signature, Point.BYTES, signature.length));
     return z.compareTo(Scalars.ORDER) < 0
         && Arrays.equals(
-            Point.BASE.times(z).minus(key.times(challengeIn(summary))).encode(),
+            Point.BASE.times(z).minus(key.times(challenge)).encode(),
             Arrays.copyOf(signature, Point.BYTES));
   }
 
-  private static BigInteger challengeIn(byte[] summary) {
+  public static BigInteger challenge(byte[] groupCommitment, byte[] key, byte[] message) {
+    return Scalars.hash(groupCommitment, key, message);
+  }
+
+  public static BigInteger challengeIn(byte[] summary) {
     return Scalars.number(Arrays.copyOfRange(summary, HASH_BYTES, SUMMARY_BYTES));
   }
 
@@ -95,6 +115,14 @@ public final class SigningPackage {
   public byte[] summary() {
     return ByteBuffer.allocate(SUMMARY_BYTES)
         .put(messageHash)
+        .put(Scalars.encode(challenge))
+        .array();
+  }
+
+  /** Returns the group commitment R, which is the signature's first half, and the challenge. */
+  public byte[] commitmentAndChallenge() {
+    return ByteBuffer.allocate(Point.BYTES + Scalars.BYTES)
+        .put(groupCommitment.encode())
         .put(Scalars.encode(challenge))
         .array();
   }

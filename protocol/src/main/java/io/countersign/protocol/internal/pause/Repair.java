@@ -49,7 +49,7 @@ public enum Repair {
               : ofAll(
                   Json.read(Batch.PURPOSE, content.toByteArray(), Batch.class).entries().stream()
                       .map(Batch.Entry::purpose));
-      case CSR, CMS, JWS, TIMESTAMP, SSH, LICENCE, UNWRAP, UNKNOWN -> NONE;
+      case CSR, CMS, JWS, TIMESTAMP, SSH, LICENCE, SLICE, UNWRAP, UNKNOWN -> NONE;
     };
   }
 

@@ -80,7 +80,18 @@ public final class LimitRule {
           case CRL -> () -> Validity.requireCrl(limits, bytes, now);
           case OCSP -> () -> Validity.requireOcsp(limits, bytes, now);
           case TIMESTAMP -> () -> requireTimeStamp(ring, key, bytes, now);
-          case DOCUMENT, CSR, CMS, JWS, LICENCE, ADMIN, BATCH, GRANT, UNLOCK, UNWRAP, UNKNOWN ->
+          case DOCUMENT,
+              CSR,
+              CMS,
+              JWS,
+              LICENCE,
+              ADMIN,
+              BATCH,
+              GRANT,
+              SLICE,
+              UNLOCK,
+              UNWRAP,
+              UNKNOWN ->
               () -> {};
         };
     run(key, check);

@@ -203,7 +203,7 @@ public final class SigningRule {
             .formatted(key.name(), key.record().purposes(), purpose));
   }
 
-  private static Optional<Violation> checkRequest(
+  static Optional<Violation> checkRequest(
       Ring.KeySet key, SigningRequest request, @Nullable Octets content) {
     RequestKind.Content expected = RequestKind.of(request).content();
     if (expected != RequestKind.Content.UNLOCK && !hasPurpose(key.record(), request.purpose())) {

@@ -60,6 +60,9 @@ public final class MessageValidator {
       checkHops(m.earlier());
     } else if (message instanceof Prove m) {
       check(m.request(), m.header());
+    } else if (message instanceof DeviceProtocol.ProveEntry m) {
+      require(m.prove() != null && m.entry() >= 0, "no attempt or no entry");
+      check(m.prove());
     } else if (message instanceof DeviceProtocol.Veto m) {
       length("request id", m.request(), REQUEST_OCTETS);
       require(m.signedRequest() != null && m.dissent() != null, "no signed request or refusal");

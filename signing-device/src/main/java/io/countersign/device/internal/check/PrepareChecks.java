@@ -17,10 +17,12 @@ import io.countersign.protocol.evidence.internal.key.SigningModes;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.internal.member.MemberCertificate;
 import io.countersign.protocol.internal.policy.BatchRule;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.internal.policy.SliceRule;
 import io.countersign.protocol.internal.software.RunningBuild;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -32,6 +34,7 @@ import io.countersign.protocol.wire.DeviceProtocol.Prepare;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +57,7 @@ public final class PrepareChecks {
    *
    * @param mandate the batch or grant that the request fits
    * @param grantSlot the slot that the header covers
+   * @param slice the entries, if the request is the order for a slice
    */
   public record Checked(
       SignedRequest request,
@@ -62,7 +66,8 @@ public final class PrepareChecks {
       Plan plan,
       HeaderHash header,
       Optional<Mandate> mandate,
-      OptionalInt grantSlot) {}
+      OptionalInt grantSlot,
+      Optional<Slice> slice) {}
 
   public PrepareChecks(Ring ring, Ring.Party self, ShareInventory holdings, DeviceLimits limits) {
     this.ring = ring;
@@ -86,15 +91,26 @@ public final class PrepareChecks {
     EpochCheck.require(ring, key, prepare.plan());
     int index = index(key);
     checkRestore(request.request());
-    checkContent(key, request, prepare.content());
-    LimitRule.require(ring, key, request.request(), prepare.content(), now);
+    boolean sliced =
+        Slice.isOrder(request.request())
+            && use.isPresent()
+            && prepare.plan().mode().equals(SigningMode.PARALLEL.label());
+    if (!sliced) {
+      checkContent(key, request, prepare.content());
+      LimitRule.require(ring, key, request.request(), prepare.content(), now);
+    }
     PublicRecord record = family(request.request(), key, prepare.plan());
     Optional<Mandate> mandate = use.map(one -> one.check(request, ring, now));
     OptionalInt grantSlot =
         mandate
             .map(one -> Use.grantSlot(one.parent().request(), use.orElseThrow().slot()))
             .orElse(OptionalInt.empty());
-    if (grantSlot.isPresent()) {
+    Optional<Slice> slice = Optional.empty();
+    if (sliced) {
+      Octets content = Objects.requireNonNullElse(prepare.content(), Octets.EMPTY);
+      slice =
+          Optional.of(SliceRule.require(ring, key, request, mandate.orElseThrow(), content, now));
+    } else if (grantSlot.isPresent()) {
       KeySignatures.requireGrantable(
           ring, request.request(), Optional.ofNullable(prepare.content()));
     } else if (mandate.isPresent()) {
@@ -102,7 +118,7 @@ public final class PrepareChecks {
           mandate.get(), use.orElseThrow().slot(), Optional.ofNullable(prepare.content()));
     }
     HeaderHash header = header(request, key, index, record, prepare, grantSlot);
-    return new Checked(request, key, index, prepare.plan(), header, mandate, grantSlot);
+    return new Checked(request, key, index, prepare.plan(), header, mandate, grantSlot, slice);
   }
 
   /**

@@ -5,9 +5,11 @@ import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.evidence.internal.quorum.Quorum;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.log.LogLimits;
 import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.Refusal.Code;
@@ -57,11 +59,11 @@ public final class QuorumCheck {
     return require(Quorum.of(ring, request.request(), self.name()), request, approvals, now);
   }
 
-  /** Does the same with the approvals of the batch or grant that covers a request. */
+  /** Does the same with the approvals of the batch or grant that covers some requests. */
   public List<String> requireOfMandate(
-      SignedRequest mandate, SignedRequest use, List<String> approvals, Instant now) {
+      SignedRequest mandate, List<SigningRequest> uses, List<String> approvals, Instant now) {
     return require(
-        Quorum.ofUse(ring, mandate.request(), use.request(), self.name()), mandate, approvals, now);
+        Quorum.ofUse(ring, mandate.request(), uses, self.name()), mandate, approvals, now);
   }
 
   private List<String> require(
@@ -84,7 +86,10 @@ public final class QuorumCheck {
         JobRequests.isSignedByJob(request.jws())
             ? JobRequests.MAX_CHARS - SignedRequest.MAX_CHARS
             : 0;
-    if (needed.stream().mapToInt(String::length).sum() > MAX_LOGGED - 2 * longer) {
+    if (needed.stream().mapToInt(String::length).sum()
+        > MAX_LOGGED
+            - 2 * longer
+            - (quorum.uses().size() > 1 ? Slice.MAX_LOGGED + 4 * Slice.MAX_ENTRIES : 0)) {
       throw new RefusalException(
           Code.NOT_AUTHORIZED,
           "approvals",

@@ -71,10 +71,10 @@ public interface ShareInventory {
       Ring ring, SignedRequest request, SignedRequest approved, @Nullable Octets content) {}
 
   /**
-   * Draws the nonces of an attempt of an Ed25519 key, keeps them with the message, and returns
-   * their commitment.
+   * Draws the nonces of an attempt of an Ed25519 key, keeps a pair with each message, and returns
+   * their commitments.
    */
-  default Octets commit(Octets request, HeaderHash header, Octets message) {
+  default Octets commit(Octets request, HeaderHash header, List<Octets> messages) {
     throw new RefusalException(Refusal.Code.NOT_READY, "share", "this device keeps no nonces");
   }
 

@@ -9,6 +9,7 @@ import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -17,7 +18,10 @@ import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Checks the preconditions of every use of a share: the device voted for exactly this header and
@@ -36,14 +40,22 @@ final class AttemptCheck {
     this.holdings = holdings;
   }
 
-  /** An attempt that passed the checks, with its key and the recomputed session header. */
+  /** An entry of a slice, with the header under which it would be signed alone. */
+  record Entry(Octets id, SessionHeader header) {}
+
+  /**
+   * An attempt that passed the checks, with its key and the recomputed session header.
+   *
+   * @param entries those of a slice, whose own header is never signed under; otherwise none
+   */
   record Known(
       Octets request,
       Attempt attempt,
       Ring.KeySet key,
       PublicRecord record,
       SessionHeader header,
-      boolean offsets) {
+      boolean offsets,
+      List<Entry> entries) {
     int number() {
       return attempt.plan().attempt();
     }
@@ -58,13 +70,8 @@ final class AttemptCheck {
    *     record:other}, {@code share}, {@code header:revoked}, {@code request:purpose}
    */
   Known require(
-      AttemptLedger ledger,
-      Octets request,
-      int number,
-      Octets header,
-      SigningMode mode,
-      Instant now) {
-    Known known = voted(ledger, request, number, header, mode, now);
+      CoreState state, Octets request, int number, Octets header, SigningMode mode, Instant now) {
+    Known known = voted(state, request, number, header, mode, now);
     if (known.key().record().unwraps()) {
       throw new RefusalException(
           Code.NOT_AUTHORIZED, "request:purpose", SigningRule.neverSigns(known.key().name()));
@@ -73,9 +80,8 @@ final class AttemptCheck {
   }
 
   /** Like {@link #require}, for a key of purpose {@code unwrap} and for no other. */
-  Known requireUnwrap(
-      AttemptLedger ledger, Octets request, int number, Octets header, Instant now) {
-    Known known = voted(ledger, request, number, header, SigningMode.PARALLEL, now);
+  Known requireUnwrap(CoreState state, Octets request, int number, Octets header, Instant now) {
+    Known known = voted(state, request, number, header, SigningMode.PARALLEL, now);
     if (!known.key().record().unwraps()) {
       throw new RefusalException(
           Code.NOT_AUTHORIZED, "request:purpose", "key " + known.key().name() + " never unwraps");
@@ -84,12 +90,8 @@ final class AttemptCheck {
   }
 
   private Known voted(
-      AttemptLedger ledger,
-      Octets request,
-      int number,
-      Octets header,
-      SigningMode mode,
-      Instant now) {
+      CoreState state, Octets request, int number, Octets header, SigningMode mode, Instant now) {
+    AttemptLedger ledger = state.ledger();
     ledger.vetoes().requireNone(request);
     Attempt attempt =
         ledger
@@ -115,7 +117,7 @@ final class AttemptCheck {
     requireActive(attempt, asked);
     evidence.requireUnexpired(attempt.basis().evidence(), asked, now);
     ledger.requireCommitment(attempt.ringRecord(), asked, now);
-    return known(request, attempt, asked, mode);
+    return known(request, attempt, asked, mode, state.slices());
   }
 
   private void requireNotStopped(AttemptLedger ledger, Octets request, Attempt attempt) {
@@ -141,13 +143,15 @@ final class AttemptCheck {
    * Returns a refusal if a finished result must be withheld because of a veto or pause, or because
    * the configuration changed during the computation, for example by a revocation (I3).
    */
-  Optional<Refusal> over(AttemptLedger ledger, Octets request, Attempt attempt) {
+  Optional<Refusal> over(CoreState state, Octets request, Attempt attempt) {
     try {
+      AttemptLedger ledger = state.ledger();
       ledger.vetoes().requireNone(request);
       SigningRequest asked = ledger.request(request).orElseThrow().request();
       requireNotStopped(ledger, request, attempt);
       requireActive(attempt, asked);
       ring.key(asked.key()).ifPresent(key -> sessions.requireActive(key, attempt.plan().signers()));
+      var _ = state.slices().of(asked, attempt.header(), ring);
       return Optional.empty();
     } catch (RefusalException refusing) {
       return Optional.of(refusing.refusal());
@@ -170,7 +174,12 @@ final class AttemptCheck {
     evidence.requireAllowed(attempt.basis().evidence(), asked);
   }
 
-  private Known known(Octets request, Attempt attempt, SigningRequest asked, SigningMode mode) {
+  private Known known(
+      Octets request,
+      Attempt attempt,
+      SigningRequest asked,
+      SigningMode mode,
+      PendingSlices slices) {
     Ring.KeySet key =
         ring.key(asked.key())
             .orElseThrow(() ->
@@ -200,6 +209,17 @@ final class AttemptCheck {
           "header:hash",
           "the configuration record changed since the vote for " + attempt.header());
     }
-    return new Known(request, attempt, key, record, header, KeyEpochs.usesOffsets(ring, record));
+    List<Entry> entries = new ArrayList<>();
+    for (SigningRequest entry :
+        slices
+            .of(asked, attempt.header(), ring)
+            .map(one -> one.slice().entries())
+            .orElse(List.of())) {
+      Octets id = Slice.id(entry);
+      entries.add(
+          new Entry(id, sessions.header(key, entry, id, attempt.plan(), OptionalInt.empty())));
+    }
+    return new Known(
+        request, attempt, key, record, header, KeyEpochs.usesOffsets(ring, record), entries);
   }
 }

@@ -24,7 +24,8 @@ public record CoreState(
     NoticeLimiter notices,
     ClockStability clock,
     HeadWitness heads,
-    PendingCrls crls) {
+    PendingCrls crls,
+    PendingSlices slices) {
   public static final CoreState EMPTY =
       new CoreState(
           AttemptLedger.EMPTY,
@@ -32,30 +33,35 @@ public record CoreState(
           NoticeLimiter.NONE,
           ClockStability.NONE,
           HeadWitness.NONE,
-          PendingCrls.NONE);
+          PendingCrls.NONE,
+          PendingSlices.NONE);
 
   public CoreState {
     running = Map.copyOf(running);
   }
 
   public CoreState with(AttemptLedger other) {
-    return new CoreState(other, running, notices, clock, heads, crls);
+    return new CoreState(other, running, notices, clock, heads, crls, slices);
   }
 
   public CoreState with(NoticeLimiter other) {
-    return new CoreState(ledger, running, other, clock, heads, crls);
+    return new CoreState(ledger, running, other, clock, heads, crls, slices);
   }
 
   public CoreState with(ClockStability other) {
-    return new CoreState(ledger, running, notices, other, heads, crls);
+    return new CoreState(ledger, running, notices, other, heads, crls, slices);
   }
 
   public CoreState with(HeadWitness other) {
-    return new CoreState(ledger, running, notices, clock, other, crls);
+    return new CoreState(ledger, running, notices, clock, other, crls, slices);
   }
 
   public CoreState with(PendingCrls other) {
-    return new CoreState(ledger, running, notices, clock, heads, other);
+    return new CoreState(ledger, running, notices, clock, heads, other, slices);
+  }
+
+  CoreState with(PendingSlices other) {
+    return new CoreState(ledger, running, notices, clock, heads, crls, other);
   }
 
   /** Adds a sender to the waiters of a computation. */
@@ -64,12 +70,12 @@ public record CoreState(
     waiters.add(from);
     Map<Job.Id, List<String>> more = new HashMap<>(running);
     more.put(job, List.copyOf(waiters));
-    return new CoreState(ledger, more, notices, clock, heads, crls);
+    return new CoreState(ledger, more, notices, clock, heads, crls, slices);
   }
 
   public CoreState without(Job.Id job) {
     Map<Job.Id, List<String>> fewer = new HashMap<>(running);
     fewer.remove(job);
-    return new CoreState(ledger, fewer, notices, clock, heads, crls);
+    return new CoreState(ledger, fewer, notices, clock, heads, crls, slices);
   }
 }

@@ -31,6 +31,7 @@ import io.countersign.protocol.evidence.internal.form.AttachedConsents;
 import io.countersign.protocol.evidence.internal.key.Contributions;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.internal.pause.PauseMessage;
 import io.countersign.protocol.internal.record.ProposedRecord;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
@@ -70,6 +71,7 @@ import org.jspecify.annotations.Nullable;
  *   DecryptPartially  the same, to unwrap     the same; the value is sealed to the requester
  *   SignHop        voted, all t votes, hops   log hop-start, compute, log hop-answer, send HopSigned
  *   Prove          released                   compute, log the proof, send Proved
+ *   ProveEntry     released, in a slice       as for Prove
  *   ProveHop       hop sent without a proof   as for Prove
  *   any of these   repeated                   send the same answer
  *   any of these   a check fails              log a notice, send Refused; no other change
@@ -238,7 +240,10 @@ public final class DeviceCore {
       return chain.hop(step, from, sign, received.now());
     }
     if (message instanceof Prove prove) {
-      return partials.prove(step, from, prove, received.now());
+      return partials.prove(step, from, prove, 0, received.now());
+    }
+    if (message instanceof DeviceProtocol.ProveEntry(Prove prove, int entry)) {
+      return partials.prove(step, from, prove, entry, received.now());
     }
     if (message instanceof ProveHop prove) {
       return chain.prove(step, from, prove, received.now());
@@ -316,16 +321,28 @@ public final class DeviceCore {
         new PauseCheck(ring, holdings)
             .beforeVote(step.state().ledger(), checked, prepare.content());
     SigningRequest request = checked.request().request();
-    Optional<Slot> slot = checked.mandate().map(one -> Slot.of(one, use.orElseThrow().slot()));
+    Optional<Slot> slot =
+        checked
+            .mandate()
+            .map(one ->
+                Slot.of(
+                    one,
+                    use.orElseThrow().slot(),
+                    checked.slice().map(Slice::lines).orElse(List.of())));
     requireNoVeto(ledger.vetoes(), prepare, slot);
     Optional<Attempt> known = ledger.known(checked);
     if (known.isPresent()) {
       admit(checked, prepare);
-      return step.with(step.state().with(ledger))
-          .send(from, Replies.voted(prepare.request(), known.get()));
+      Octets given =
+          step.state()
+              .slices()
+              .of(request, checked.header(), ring)
+              .map(PendingSlices.Voted::vote)
+              .orElse(known.get().vote());
+      return step.with(step.state().with(ledger)).send(from, Replies.voted(checked, given));
     }
     // The quorum comes first: a configuration record is expensive to parse, and may be forged.
-    List<String> approvals = requireQuorum(ledger, checked.request(), prepare, slot, now);
+    List<String> approvals = requireQuorum(ledger, checked, prepare, now);
     long ringRecord = prepareChecks.ringRecord(checked, prepare.content());
     slot.ifPresent(one -> ledger.requireSlot(one, request));
     checkRecord(ledger, request, prepare.content(), ringRecord, now);
@@ -348,14 +365,21 @@ public final class DeviceCore {
             checked.plan(),
             checked.header(),
             checked.index(),
-            signature,
+            Contributions.compact(signature),
             ringRecord,
             now,
             slot);
+    PendingSlices slices = step.state().slices();
+    if (checked.slice().isPresent()) {
+      slices =
+          slices.with(
+              new PendingSlices.Voted(
+                  checked.header(), ring.sequence(), checked.slice().get(), signature));
+    }
     Step voted =
-        step.with(step.state().with(withRoom).with(crls))
+        step.with(step.state().with(withRoom).with(crls).with(slices))
             .act(vote)
-            .send(from, Replies.voted(prepare.request(), Attempt.of(vote)));
+            .send(from, Replies.voted(checked, signature));
     return SerialSigning.expect(voted, sessions, checked);
   }
 
@@ -367,14 +391,13 @@ public final class DeviceCore {
 
   /** Returns the approvals that make a quorum for the request, or for its batch or grant. */
   private List<String> requireQuorum(
-      AttemptLedger ledger,
-      SignedRequest request,
-      Prepare prepare,
-      Optional<Slot> slot,
-      Instant now) {
+      AttemptLedger ledger, PrepareChecks.Checked checked, Prepare prepare, Instant now) {
+    SignedRequest request = checked.request();
+    List<SigningRequest> uses =
+        checked.slice().map(Slice::entries).orElse(List.of(request.request()));
     QuorumCheck count = quorum.with(ledger::requireUnrevoked);
-    return slot.isPresent()
-        ? count.requireOfMandate(slot.get().mandate(), request, prepare.approvals(), now)
+    return checked.mandate().isPresent()
+        ? count.requireOfMandate(checked.mandate().get().parent(), uses, prepare.approvals(), now)
         : count.require(request, withoutConsents(prepare.approvals()), now);
   }
 
@@ -412,11 +435,16 @@ public final class DeviceCore {
 
   /** Signs the vote with the identity key, after committing to nonces if the key needs them. */
   private Octets signVote(PrepareChecks.Checked checked, Prepare prepare) {
-    Octets content = prepare.content();
-    Octets commitment =
-        KeyType.of(checked.key()).needsNonces()
-            ? holdings.commit(prepare.request(), checked.header(), Objects.requireNonNull(content))
-            : Octets.EMPTY;
+    Octets commitment = Octets.EMPTY;
+    if (KeyType.of(checked.key()).needsNonces()) {
+      Octets content = Objects.requireNonNull(prepare.content());
+      List<Octets> messages =
+          checked
+              .slice()
+              .map(slice -> slice.documents(content).stream().map(Optional::orElseThrow).toList())
+              .orElse(List.of(content));
+      commitment = holdings.commit(prepare.request(), checked.header(), messages);
+    }
     return Contributions.vote(checked.header(), checked.index(), commitment, identity);
   }
 
@@ -440,7 +468,7 @@ public final class DeviceCore {
           Refusal.of(Code.EXPIRED, "request:expired", "the request expired during the computation");
       return failed(step, id, waiting, expired, computed.now());
     }
-    Optional<Refusal> over = attempts.over(state.ledger(), id.request(), attempt.get());
+    Optional<Refusal> over = attempts.over(state, id.request(), attempt.get());
     if (over.isPresent()) {
       return failed(step, id, waiting, over.get(), computed.now());
     }

@@ -26,7 +26,19 @@ public sealed interface Job {
     PROOF
   }
 
-  Id id();
+  default Id id() {
+    Kind kind =
+        switch (this) {
+          case Partial _, SlicePartials _, FrostPartial _, Decrypt _ -> Kind.PARTIAL;
+          case NextHop _ -> Kind.HOP;
+          case Proof _, HopProof _ -> Kind.PROOF;
+        };
+    return new Id(request(), attempt(), kind);
+  }
+
+  Octets request();
+
+  int attempt();
 
   /** Returns the id of the sharing whose share is needed. */
   KeyId keyId();
@@ -36,26 +48,26 @@ public sealed interface Job {
 
   /** Computes the partial signature and signs it with the identity key. */
   record Partial(Octets request, int attempt, KeyId keyId, SessionHeader header, boolean offsets)
-      implements Job {
-    @Override
-    public Id id() {
-      return new Id(request, attempt, Kind.PARTIAL);
-    }
-  }
+      implements Job {}
 
-  /** Computes the partial signature of an Ed25519 key, for the signers' nonce commitments. */
+  /** Computes the partial signatures of a slice of an RSA key, and signs a receipt for them. */
+  record SlicePartials(
+      Octets request,
+      int attempt,
+      KeyId keyId,
+      SessionHeader header,
+      List<SessionHeader> entries,
+      boolean offsets)
+      implements Job {}
+
+  /** Computes the partial signatures of an Ed25519 key, for the signers' nonce commitments. */
   record FrostPartial(
       Octets request,
       int attempt,
       KeyId keyId,
       SessionHeader header,
       Map<Integer, Octets> commitments)
-      implements Job {
-    @Override
-    public Id id() {
-      return new Id(request, attempt, Kind.PARTIAL);
-    }
-  }
+      implements Job {}
 
   /** Computes a partial decryption with its proof, seals them to the requester and signs that. */
   record Decrypt(
@@ -65,12 +77,7 @@ public sealed interface Job {
       SessionHeader header,
       SigningRequest asked,
       UnwrapDocument document)
-      implements Job {
-    @Override
-    public Id id() {
-      return new Id(request, attempt, Kind.PARTIAL);
-    }
-  }
+      implements Job {}
 
   /**
    * Computes the next serial hop and signs it with the identity key.
@@ -82,31 +89,16 @@ public sealed interface Job {
     public NextHop {
       earlier = List.copyOf(earlier);
     }
-
-    @Override
-    public Id id() {
-      return new Id(request, attempt, Kind.HOP);
-    }
   }
 
   /** Computes the proof of correctness of a partial signature. */
-  record Proof(Octets request, int attempt, KeyId keyId, SessionHeader header) implements Job {
-    @Override
-    public Id id() {
-      return new Id(request, attempt, Kind.PROOF);
-    }
-  }
+  record Proof(Octets request, int attempt, KeyId keyId, SessionHeader header) implements Job {}
 
   /** Computes the proof of a hop that was sent without one. */
   record HopProof(Octets request, int attempt, KeyId keyId, SessionHeader header, List<Hop> earlier)
       implements Job {
     public HopProof {
       earlier = List.copyOf(earlier);
-    }
-
-    @Override
-    public Id id() {
-      return new Id(request, attempt, Kind.PROOF);
     }
   }
 

@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.Contributions;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.unwrap.UnwrapDocument;
+import io.countersign.protocol.thresholdrsa.SessionHeader;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.DeviceProtocol.DecryptPartially;
@@ -38,20 +39,27 @@ final class ParallelSigning {
    * computes them again, and FROST never does.
    */
   Step release(Step step, String from, SignPartially sign, Instant now) {
-    AttemptLedger ledger = step.state().ledger();
     Known known =
         attempts.require(
-            ledger, sign.request(), sign.attempt(), sign.header(), SigningMode.PARALLEL, now);
-    votes.check(known.key(), known.attempt(), sign.votes());
+            step.state(), sign.request(), sign.attempt(), sign.header(), SigningMode.PARALLEL, now);
+    votes.check(known.key(), known.attempt(), sign.votes(), Math.max(1, known.entries().size()));
     Job job =
         switch (KeyType.of(known.key())) {
           case RSA ->
-              new Job.Partial(
-                  known.request(),
-                  known.number(),
-                  known.record().keyId(),
-                  known.header(),
-                  known.offsets());
+              !known.entries().isEmpty()
+                  ? new Job.SlicePartials(
+                      known.request(),
+                      known.number(),
+                      known.record().keyId(),
+                      known.header(),
+                      known.entries().stream().map(AttemptCheck.Entry::header).toList(),
+                      known.offsets())
+                  : new Job.Partial(
+                      known.request(),
+                      known.number(),
+                      known.record().keyId(),
+                      known.header(),
+                      known.offsets());
           case ED25519 ->
               new Job.FrostPartial(
                   known.request(),
@@ -72,7 +80,7 @@ final class ParallelSigning {
     AttemptLedger ledger = step.state().ledger();
     SignPartially sign = decrypt.release();
     Known known =
-        attempts.requireUnwrap(ledger, sign.request(), sign.attempt(), sign.header(), now);
+        attempts.requireUnwrap(step.state(), sign.request(), sign.attempt(), sign.header(), now);
     SigningRequest asked = ledger.request(known.request()).orElseThrow().request();
     Job job =
         new Job.Decrypt(
@@ -82,13 +90,21 @@ final class ParallelSigning {
             known.header(),
             asked,
             UnwrapDocument.read(asked, decrypt.content()));
-    votes.check(known.key(), known.attempt(), sign.votes());
+    votes.check(known.key(), known.attempt(), sign.votes(), 1);
     return release(step, from, sign, known, job);
   }
 
   private Step release(Step step, String from, SignPartially sign, Known known, Job job) {
     Released act =
-        new Released(known.request(), known.number(), known.attempt().header(), sign.votes());
+        new Released(
+            known.request(),
+            known.number(),
+            known.attempt().header(),
+            sign.votes().stream()
+                .map(vote ->
+                    new DeviceProtocol.Vote(vote.device(), Contributions.compact(vote.signature())))
+                .toList(),
+            known.entries().stream().map(entry -> entry.id().hex()).toList());
     return computations.begin(
         CrlSigning.beforeRelease(step, known),
         from,
@@ -96,19 +112,28 @@ final class ParallelSigning {
         known.attempt().released() ? Optional.empty() : Optional.of(act));
   }
 
-  /** Sends or computes the proof of a partial signature that was already released. */
-  Step prove(Step step, String from, Prove prove, Instant now) {
-    AttemptLedger ledger = step.state().ledger();
+  /**
+   * Sends or computes the proof of a partial signature that was already released.
+   *
+   * @param entry its index in a slice. An attempt has one proof, whichever entry a repeat names
+   */
+  Step prove(Step step, String from, Prove prove, int entry, Instant now) {
     Known known =
         attempts.require(
-            ledger, prove.request(), prove.attempt(), prove.header(), SigningMode.PARALLEL, now);
-    if (!known.attempt().released()) {
+            step.state(),
+            prove.request(),
+            prove.attempt(),
+            prove.header(),
+            SigningMode.PARALLEL,
+            now);
+    if (!known.attempt().released() || entry >= Math.max(1, known.entries().size())) {
       throw new RefusalException(
           Code.BAD_REQUEST, "prove:released", "this device released nothing in the attempt");
     }
 
-    Job job =
-        new Job.Proof(known.request(), known.number(), known.record().keyId(), known.header());
+    SessionHeader header =
+        known.entries().isEmpty() ? known.header() : known.entries().get(entry).header();
+    Job job = new Job.Proof(known.request(), known.number(), known.record().keyId(), header);
     return computations.prove(step, from, job, known.attempt());
   }
 }

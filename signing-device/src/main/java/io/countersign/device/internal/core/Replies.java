@@ -1,5 +1,6 @@
 package io.countersign.device.internal.core;
 
+import io.countersign.device.internal.check.PrepareChecks;
 import io.countersign.device.internal.ledger.Attempt;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol.Hop;
@@ -15,13 +16,13 @@ import io.countersign.protocol.wire.DeviceProtocol.Voted;
 final class Replies {
   private Replies() {}
 
-  static Voted voted(Octets request, Attempt attempt) {
+  static Voted voted(PrepareChecks.Checked checked, Octets vote) {
     return new Voted(
-        request,
-        attempt.plan().attempt(),
-        attempt.header().octets(),
-        attempt.index(),
-        attempt.vote());
+        checked.request().id(),
+        checked.plan().attempt(),
+        checked.header().octets(),
+        checked.index(),
+        vote);
   }
 
   static PartiallySigned partiallySigned(Octets request, Attempt attempt, Job.PartialMade made) {

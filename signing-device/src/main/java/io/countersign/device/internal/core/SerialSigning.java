@@ -76,13 +76,8 @@ final class SerialSigning {
   Step hop(Step step, String from, SignHop sign, Instant now) {
     Known known =
         attempts.require(
-            step.state().ledger(),
-            sign.request(),
-            sign.attempt(),
-            sign.header(),
-            SigningMode.SERIAL,
-            now);
-    votes.check(known.key(), known.attempt(), sign.votes());
+            step.state(), sign.request(), sign.attempt(), sign.header(), SigningMode.SERIAL, now);
+    votes.check(known.key(), known.attempt(), sign.votes(), 1);
     List<Hop> earlier = verified(known, sign.earlier());
     Attempt.Place place = new Attempt.Place(earlier.size() + 1, HopCheck.digest(sign.earlier()));
     requirePlace(known.attempt(), place);
@@ -101,7 +96,7 @@ final class SerialSigning {
   Step prove(Step step, String from, ProveHop prove, Instant now) {
     Known known =
         attempts.require(
-            step.state().ledger(),
+            step.state(),
             prove.request(),
             prove.attempt(),
             prove.header(),

@@ -5,6 +5,7 @@ import io.countersign.device.internal.ledger.Attempt;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.key.Contributions;
+import io.countersign.protocol.internal.ed25519.NonceCommitment;
 import io.countersign.protocol.wire.DeviceProtocol.Vote;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.util.List;
@@ -23,10 +24,11 @@ final class VoteCheck {
   /**
    * Checks that there is exactly one valid vote from each signer of the attempt.
    *
+   * @param signatures the number that the attempt makes
    * @throws RefusalException {@code votes} for a missing, duplicate or foreign voter; {@code
    *     vote:signature} for an invalid signature
    */
-  void check(Ring.KeySet key, Attempt attempt, List<Vote> votes) {
+  void check(Ring.KeySet key, Attempt attempt, List<Vote> votes, int signatures) {
     List<Integer> voters = votes.stream().map(Vote::device).sorted().toList();
     if (!voters.equals(attempt.plan().signers())) {
       throw new RefusalException(
@@ -40,7 +42,13 @@ final class VoteCheck {
       }
       Ring.Party voter = sessions.party(key, vote.device());
 
-      if (!Contributions.isVote(key, voter, attempt.header(), vote.device(), vote.signature())) {
+      if (!Contributions.isVote(
+          key,
+          voter,
+          attempt.header(),
+          vote.device(),
+          vote.signature(),
+          signatures * NonceCommitment.BYTES)) {
         throw new RefusalException(
             Code.BAD_CONTRIBUTION,
             "vote:signature",

@@ -14,6 +14,7 @@ import io.countersign.protocol.evidence.internal.request.RequesterRights;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -41,7 +42,7 @@ final class VoteEvidenceCheck {
     Quorum quorum =
         evidence
             .mandate()
-            .map(parent -> Quorum.ofUse(ring, parent.request(), asked, self))
+            .map(parent -> Quorum.ofUse(ring, parent.request(), List.of(asked), self))
             .orElseGet(() -> Quorum.of(ring, asked, self));
     evidence.approvers().forEach(approver -> requireApprover(approver, quorum));
     eachActing(

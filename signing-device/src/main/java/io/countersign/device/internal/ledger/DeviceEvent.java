@@ -74,8 +74,11 @@ public sealed interface DeviceEvent {
    * The decision to release the partial signature.
    *
    * @param votes the votes of all t signers, kept as evidence
+   * @param entries the ids of a slice's entries, or none
    */
-  record Released(Octets request, int attempt, HeaderHash header, List<Vote> votes) implements Act {
+  record Released(
+      Octets request, int attempt, HeaderHash header, List<Vote> votes, List<String> entries)
+      implements Act {
     public Released {
       votes = List.copyOf(votes);
     }

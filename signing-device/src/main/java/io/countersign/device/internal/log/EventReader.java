@@ -117,7 +117,8 @@ public final class EventReader {
     return switch (record.kind()) {
       case EventWriter.VOTE -> vote(record, request, attempt);
       case EventWriter.RELEASE ->
-          new Released(request, attempt, header(record), votes(record.texts("votes")));
+          new Released(
+              request, attempt, header(record), votes(record.texts("votes")), entries(record));
       case EventWriter.HOP_START ->
           new HopStarted(
               request,
@@ -159,7 +160,13 @@ public final class EventReader {
         parsed(record.text("mandate")),
         number(record, "slot"),
         number(record, "slots"),
-        record.number("mandateEnd"));
+        record.number("mandateEnd"),
+        entries(record));
+  }
+
+  /** Returns the entries of a slice in a vote or release, and otherwise none. */
+  static List<String> entries(LogRecord record) {
+    return record.has(EventWriter.ENTRIES) ? record.texts(EventWriter.ENTRIES) : List.of();
   }
 
   private static Voted vote(LogRecord record, Octets request, int attempt) {

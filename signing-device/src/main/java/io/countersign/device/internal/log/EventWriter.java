@@ -28,8 +28,8 @@ import java.util.Map;
  *
  * <pre>
  *   vote        attempt header device signature  mode key epoch row signers  signed approvals[] [ringRecord]
- *               [mandate slot slots mandateEnd]
- *   release     attempt header votes[]
+ *               [mandate slot slots mandateEnd [entries[]]]
+ *   release     attempt header votes[] [entries[]]
  *   hop-start   attempt header position earlier votes[]
  *   hop-answer  attempt device y proof signature
  *   proof       attempt proof
@@ -49,6 +49,7 @@ import java.util.Map;
 public final class EventWriter {
   static final String VOTE = "vote";
   static final String RELEASE = "release";
+  static final String ENTRIES = "entries";
   static final String HOP_START = "hop-start";
   static final String HOP_ANSWER = "hop-answer";
   public static final String PROOF = "proof";
@@ -171,6 +172,7 @@ public final class EventWriter {
         kind = RELEASE;
         body.put("header", released.header().toString());
         body.put("votes", votes(released.votes()));
+        putEntries(released.entries(), body);
       }
       case HopStarted started -> {
         kind = HOP_START;
@@ -217,6 +219,13 @@ public final class EventWriter {
     body.put("slot", slot.number());
     body.put("slots", slot.count());
     body.put("mandateEnd", slot.notAfter());
+    putEntries(slot.entries(), body);
+  }
+
+  private static void putEntries(List<String> entries, Map<String, Object> body) {
+    if (!entries.isEmpty()) {
+      body.put(ENTRIES, entries);
+    }
   }
 
   private static List<String> votes(List<io.countersign.protocol.wire.DeviceProtocol.Vote> votes) {

@@ -1,7 +1,6 @@
 package io.countersign.device.internal.log;
 
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedApproval;
@@ -9,6 +8,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.internal.node.LogExcerpt;
 import io.countersign.protocol.internal.node.LogQuestion;
 import io.countersign.protocol.log.LogHead;
@@ -183,11 +183,8 @@ public final class ExcerptReader {
     switch (entry.kind()) {
       case EventWriter.VOTE -> vote(entry, id);
       case EventWriter.RELEASE, EventWriter.HOP_START -> {
-        otherVotes.remove(id);
-        if (!unwanted.contains(id)) {
-          uses.add(new LogExcerpt.Use(LogExcerpt.tag(id), at));
-          size += 100;
-        }
+        List<String> entries = EventReader.entries(entry);
+        (entries.isEmpty() ? List.of(id) : entries).forEach(one -> use(one, at));
       }
       // Only a coordinator's word could show that a restore lost nothing.
       case Restoration.RESTORED -> gap(at, "the device was restored from a backup");
@@ -205,41 +202,54 @@ public final class ExcerptReader {
     }
   }
 
+  private void use(String id, long at) {
+    otherVotes.remove(id);
+    if (!unwanted.contains(id)) {
+      uses.add(new LogExcerpt.Use(LogExcerpt.tag(id), at));
+      size += 100;
+    }
+  }
+
+  /** Lists a vote for a slice as one for each of its entries. */
   private void vote(LogRecord entry, String id) {
     SigningRequest request = SignedRequest.again(entry.text("signed"));
-    if (!isWanted(request)) {
-      unwanted.add(id);
-      otherVotes.add(id);
-      return;
-    }
+    List<Slice.Line> lines = EventReader.entries(entry).stream().map(Slice.Line::parse).toList();
     String mandate = entry.has("mandate") ? entry.text("mandate") : "";
-    FileSubject file = request.subject();
+    String under = mandate.isEmpty() ? "" : JobRequests.parse(mandate).payloadSha256().hex();
+    boolean granted =
+        !mandate.isEmpty() && RequestKind.of(SignedRequest.again(mandate)) == RequestKind.GRANT;
     List<String> approvers =
         entry.texts("approvals").stream().map(SignedApproval::agentOf).toList();
-    votes.add(
-        new LogExcerpt.Vote(
+    for (Slice.Line one :
+        lines.isEmpty() ? List.of(Slice.Line.of(Octets.ofHex(id), request)) : lines) {
+      if (isWanted(request, one.digest())) {
+        var listed =
             new LogExcerpt.Request(
-                id,
+                one.id(),
                 request.key(),
-                request.purpose(),
+                one.purpose(),
                 request.requester(),
-                request.name(),
-                request.digest(),
-                file == null ? "" : file.sha256(),
-                mandate.isEmpty() ? "" : JobRequests.parse(mandate).payloadSha256().hex(),
-                !mandate.isEmpty()
-                    && RequestKind.of(SignedRequest.again(mandate)) == RequestKind.GRANT),
-            approvers));
-    size += 500 + 6L * request.name().length() + 35L * approvers.size();
+                one.name(),
+                one.digest(),
+                one.fileSha256(),
+                under,
+                granted);
+        votes.add(new LogExcerpt.Vote(listed, approvers));
+        size += 500 + 6L * one.name().length() + 35L * approvers.size();
+      } else {
+        unwanted.add(one.id());
+        otherVotes.add(one.id());
+      }
+    }
   }
 
   /** Filters by the request's validity, because a share may be used long after the vote. */
-  private boolean isWanted(SigningRequest request) {
+  private boolean isWanted(SigningRequest request, String digest) {
     return question.keys().contains(request.key())
         && (question.requester().isEmpty() || question.requester().equals(request.requester()))
         && !has(request.requester(), Role.COORDINATOR)
         && (question.digests().isEmpty()
-            || question.digests().stream().anyMatch(request.digest()::startsWith))
+            || question.digests().stream().anyMatch(digest::startsWith))
         && request.notBefore() - SignedRequest.CLOCK_SKEW_SECONDS <= question.until()
         && request.notAfter() + SignedRequest.CLOCK_SKEW_SECONDS >= question.since();
   }

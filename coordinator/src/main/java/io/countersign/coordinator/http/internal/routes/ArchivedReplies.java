@@ -8,6 +8,7 @@ import io.countersign.coordinator.internal.history.HistoryEntry;
 import io.countersign.coordinator.internal.history.RequestHistory;
 import io.countersign.coordinator.internal.retention.ArchiveBatch;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,14 +16,15 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Answers from the archives for a request that has left the journal.
+ * Answers from the history for a request that has no events of its own in the journal: one that is
+ * archived, or an entry of a signed slice.
  *
  * @param disk the executor for blocking work
  */
 record ArchivedReplies(HttpSetup setup, RequestHistory history, Executor disk) {
-  /** Returns the requester's archived request in place of {@link NotFound}, if there is one. */
+  /** Returns the requester's ended request in place of {@link NotFound}, if there is one. */
   CompletionStage<Reply> orArchived(Reply reply, String requester) {
-    if (!(reply instanceof NotFound missing) || !history.hasArchived()) {
+    if (!(reply instanceof NotFound missing)) {
       return CompletableFuture.completedFuture(reply);
     }
     return HistoryRoutes.available(history.ended(requester, missing.id().hex()))
@@ -30,16 +32,14 @@ record ArchivedReplies(HttpSetup setup, RequestHistory history, Executor disk) {
             ended ->
                 ended
                     .filter(one -> one.entry().requester().equals(requester))
-                    .map(this::found)
+                    .map(one -> found(one, missing.id()))
                     .orElse(reply),
             disk);
   }
 
-  /** Returns the requester's ended requests with this id prefix; none if nothing is archived. */
+  /** Returns the requester's ended requests with this id prefix. */
   CompletionStage<List<RequestIds.Match>> startingWith(String prefix, String requester) {
-    if (!history.hasArchived()) {
-      return CompletableFuture.completedFuture(List.of());
-    }
+
     return HistoryRoutes.available(history.startingWith(requester, prefix, RequestIds.MATCHES_MAX))
         .thenApply(entries ->
             entries.stream()
@@ -65,15 +65,15 @@ record ArchivedReplies(HttpSetup setup, RequestHistory history, Executor disk) {
             ended ->
                 ended.isEmpty()
                     ? submit.get()
-                    : CompletableFuture.completedFuture(found(ended.get())),
+                    : CompletableFuture.completedFuture(found(ended.get(), signed.id())),
             disk);
   }
 
-  private Reply found(RequestHistory.Ended ended) {
+  private Reply found(RequestHistory.Ended ended, Octets id) {
     if (ended.events().isEmpty()) {
       throw gone(ended.entry());
     }
-    return ArchivedRequest.found(ended.events(), setup.ring(), setup.clock().instant());
+    return ArchivedRequest.found(ended.events(), id, setup.ring(), setup.clock().instant());
   }
 
   static Problem gone(HistoryEntry entry) {

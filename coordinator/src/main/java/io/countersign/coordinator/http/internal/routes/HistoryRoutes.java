@@ -1,12 +1,12 @@
 package io.countersign.coordinator.http.internal.routes;
 
+import io.countersign.coordinator.ArchivedRequest;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.ReleasedEvidence;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.http.HttpSetup;
 import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.coordinator.http.internal.Request;
-import io.countersign.coordinator.internal.event.EvidenceWriter;
 import io.countersign.coordinator.internal.event.MandateState;
 import io.countersign.coordinator.internal.event.Moment;
 import io.countersign.coordinator.internal.event.RequestEvent;
@@ -151,11 +151,12 @@ record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Execu
               if (ended.events().isEmpty()) {
                 throw ArchivedReplies.gone(ended.entry());
               }
-              return replayed(ended.events());
+              return Map.entry(Octets.ofHex(ended.entry().id()), replayed(ended.events()));
             },
             disk)
-        .thenCompose(
-            stored -> list(stored, caller).thenApplyAsync(list -> evidence(stored, list), disk));
+        .thenCompose(found ->
+            list(found.getValue(), caller)
+                .thenApplyAsync(list -> evidence(found.getValue(), found.getKey(), list), disk));
   }
 
   static boolean hasApprover(Ring ring, String node, String key) {
@@ -221,12 +222,12 @@ record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Execu
             disk);
   }
 
-  private EvidenceFile evidence(RequestState stored, Optional<Octets> list) {
-    ReleasedEvidence released = EvidenceWriter.of(stored, setup.ring(), line -> "");
+  private EvidenceFile evidence(RequestState stored, Octets id, Optional<Octets> list) {
+    ReleasedEvidence released =
+        ArchivedRequest.signature(stored, id, setup.ring()).orElseThrow().evidence();
     try {
       EvidenceFile file = released.complete(setup.records());
-      return list.map(one -> file.under(stored.mandate().cover().orElseThrow().use(one)))
-          .orElse(file);
+      return list.map(file::withList).orElse(file);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

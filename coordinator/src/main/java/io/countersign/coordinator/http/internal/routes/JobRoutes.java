@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -41,11 +40,6 @@ record JobRoutes(
     CaRoutes authority) {
   /** Each request whose run is looked up may have to be read from the journal. */
   private static final int MOST_LOOKED_UP = 32;
-
-  /** Finds a batch, or fails unless it is of the caller's run. */
-  private interface OwnBatches {
-    CompletionStage<SignedRequest> find(Octets id);
-  }
 
   static boolean isByJob(Request request) {
     return request.header(JobCall.HEADER).isPresent();
@@ -94,7 +88,6 @@ record JobRoutes(
         path("formats", () -> onGet(() -> formats(job))),
         path("requests", () -> onGet(() -> list(request, job))),
         path("requests", () -> onPost(() -> submitOne(request, job))),
-        path("requests/range", () -> onPost(() -> submitRange(request, job))),
         pathPrefix(
             "requests/ID",
             id ->
@@ -147,44 +140,24 @@ record JobRoutes(
     Duration wait = Routes.waitOf(request, setup);
     return bodies
         .read(request, SubmitBody.class)
-        .thenCompose(body -> submit(body, job, wait, id -> own(id, job)))
+        .thenCompose(body -> submit(body, job, wait))
         .thenApply(Submissions.Submitted::response);
   }
 
-  private CompletionStage<Reply> submitRange(Request request, JobCall.Caller job) {
-    Duration wait = Routes.waitOf(request, setup);
-    // The run of a batch never changes, so one lookup serves all entries of the call.
-    Map<Octets, CompletionStage<SignedRequest>> batches = new ConcurrentHashMap<>();
-    OwnBatches once = id -> batches.computeIfAbsent(id, first -> own(first, job));
-    return bodies
-        .read(request, RangeBody.class)
-        .thenCompose(range ->
-            range.submit(
-                entry -> submit(entry, job, wait, once).thenApply(Submissions.Submitted::view),
-                problem -> problem.refusal(job.requester()).ifPresent(asker.coordinator()::tell)))
-        .thenApply(Routes::ok);
-  }
-
   private CompletionStage<Submissions.Submitted> submit(
-      SubmitBody body, JobCall.Caller job, Duration wait, OwnBatches batches) {
+      SubmitBody body, JobCall.Caller job, Duration wait) {
     return requests
         .submissions()
-        .ifAdmitted(
-            body, job.requester(), job::owns, signed -> submit(signed, body, job, wait, batches));
+        .ifAdmitted(body, job.requester(), job::owns, signed -> submit(signed, body, job, wait));
   }
 
   private CompletionStage<Submissions.Submitted> submit(
-      SignedRequest signed,
-      SubmitBody body,
-      JobCall.Caller job,
-      Duration wait,
-      OwnBatches batches) {
+      SignedRequest signed, SubmitBody body, JobCall.Caller job, Duration wait) {
     if (!job.owns(signed)) {
       throw Problem.notYourRequest("the request is of another pipeline run", signed.id());
     }
     if (body.mandate().isPresent()) {
-      return batches
-          .find(body.mandate().get())
+      return own(body.mandate().get(), job)
           .thenCompose(batch -> requests.submissions().submitIfAdmitted(signed, body, wait));
     }
     requireValidToken(job);

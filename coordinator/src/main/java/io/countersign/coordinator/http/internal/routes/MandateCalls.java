@@ -7,11 +7,15 @@ import io.countersign.coordinator.GrantView;
 import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.coordinator.http.internal.Request;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.request.MandateEnd;
+import io.countersign.protocol.evidence.internal.request.Slice;
+import io.countersign.protocol.internal.software.RunningBuild;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
@@ -54,6 +58,15 @@ final class MandateCalls {
         .thenCompose(known ->
             known instanceof CoordinatorCommand.Found
                 ? CompletableFuture.completedFuture(known)
+                : submitNewUse(signed, body));
+  }
+
+  private CompletionStage<CoordinatorCommand.Reply> submitNewUse(
+      SignedRequest signed, SubmitBody body) {
+    return whyNoSlice(signed.request())
+        .thenCompose(why ->
+            why.isPresent()
+                ? CompletableFuture.completedFuture(new CoordinatorCommand.NotTaken(why.get()))
                 : asker.ask((ActorRef<CoordinatorCommand.Reply> replyTo) ->
                     new CoordinatorCommand.SubmitUse(
                         signed,
@@ -61,6 +74,30 @@ final class MandateCalls {
                         body.mandate().orElseThrow(),
                         body.slot(),
                         replyTo)));
+  }
+
+  /**
+   * Refuses a slice in the middle of an update. A device of release 0.8.0 would count it as a
+   * threat, and devices report only their build.
+   */
+  private CompletionStage<Optional<EvidenceException>> whyNoSlice(SigningRequest use) {
+    if (!Slice.isOrder(use)) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    return asker
+        .ask(CoordinatorCommand.GetBuilds::new)
+        .thenApply(builds ->
+            ring.key(use.key()).orElseThrow().record().devices().stream()
+                .map(KeyRecord.Device::name)
+                .filter(device ->
+                    !ring.revokes(device)
+                        && !RunningBuild.hash().startsWith(builds.getOrDefault(device, "")))
+                .findFirst()
+                .map(device ->
+                    new EvidenceException(
+                        "mandate:build",
+                        device
+                            + " runs another build than the coordinator: send the entries alone until it is updated")));
   }
 
   /** Ends the batch or grant that was found for its requester. */
@@ -99,7 +136,7 @@ final class MandateCalls {
     return show(id, SignedRequest.again(use.parent()).requester())
         .thenApply(reply -> {
           if (reply instanceof CoordinatorCommand.Found batch && batch.content().isPresent()) {
-            return file.under(new Use(use.parent(), batch.content().get(), use.slot()));
+            return file.withList(batch.content().get());
           }
           throw Problem.notFound(
               "the evidence needs the batch " + id.hex() + ", which is no longer in the journal");

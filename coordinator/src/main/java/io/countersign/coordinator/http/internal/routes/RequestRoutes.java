@@ -72,7 +72,6 @@ final class RequestRoutes {
     return concat(
         pathEnd(() -> onGet(() -> list(request, requester))),
         pathEnd(() -> onPost(() -> submit(request, requester, Routes.waitOf(request, setup)))),
-        path("range", () -> onPost(() -> submitRange(request, requester))),
         path(
             "history",
             () -> onGet(() -> history.list(request, requester, Sight.ofRequester(requester)))),
@@ -154,24 +153,6 @@ final class RequestRoutes {
                   return submissions.submitIfAdmitted(signed, body, waitFor);
                 }))
         .thenApply(Submissions.Submitted::response);
-  }
-
-  private CompletionStage<Reply> submitRange(Request request, String requester) {
-    Duration waitFor = Routes.waitOf(request, setup);
-    return bodies
-        .read(request, RangeBody.class)
-        .thenCompose(range ->
-            range.submit(
-                entry ->
-                    submissions
-                        .ifAdmitted(
-                            entry,
-                            requester,
-                            any -> true,
-                            signed -> submissions.submitIfAdmitted(signed, entry, waitFor))
-                        .thenApply(Submissions.Submitted::view),
-                problem -> problem.refusal(requester).ifPresent(asker.coordinator()::tell)))
-        .thenApply(Routes::ok);
   }
 
   /** The header is a structured field string (RFC 8941); many clients leave out the quotes. */

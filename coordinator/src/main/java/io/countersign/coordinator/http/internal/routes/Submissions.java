@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.quorum.Comparison;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.internal.pause.Pause;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
@@ -31,6 +32,10 @@ final class Submissions {
   /** The checks that a request can pass when it is made, and fail later. */
   private static final Set<String> OVERTAKEN =
       Set.of("request:expired", "oidc:key", "oidc:signature", "oidc:claim", "oidc:audience");
+
+  /** The checks that an entry of a batch fails if it was signed in a slice. */
+  private static final Set<String> SIGNED_BEFORE =
+      Set.of("mandate:slot-used", "mandate:ended", Pause.CHECK);
 
   private final HttpSetup setup;
   private final Asker asker;
@@ -153,6 +158,10 @@ final class Submissions {
         .ask((ActorRef<CoordinatorCommand.Reply> replyTo) ->
             new CoordinatorCommand.Show(
                 signed.id(), signed.request().requester(), Duration.ZERO, replyTo))
+        .thenCompose(reply ->
+            SIGNED_BEFORE.contains(why.check())
+                ? archives.orArchived(reply, signed.request().requester())
+                : CompletableFuture.completedFuture(reply))
         .thenApply(reply -> {
           if (reply instanceof CoordinatorCommand.NotFound) {
             throw Problem.refused(why, Optional.of(signed.id()));
@@ -166,6 +175,9 @@ final class Submissions {
     boolean isUse = body.mandate().isPresent();
     if (isUse ? !body.approvals().isEmpty() : body.slot().isPresent()) {
       throw Problem.badRequest("a slot needs a mandate, and a mandate excludes approvals");
+    }
+    if (Slice.isOrder(signed.request()) && body.slot().isEmpty()) {
+      throw Problem.badRequest("a slice needs its batch as the mandate, and its first slot");
     }
     List<SignedApproval> approvals;
     try {

@@ -145,8 +145,6 @@ class ApiDescriptionIT {
     Mandate grant = samples.grant(1);
     api.send("/v1/requests", MandateSamples.body(grant.parent(), grant.content(), Map.of()), "");
     String end = "{\"statement\": \"" + samples.end(grant) + "\"}";
-    String range = "{\"entries\": [{\"request\": \"x\", \"slot\": 0}]}";
-    calls.put("submitRange", () -> api.send("/v1/requests/range", range, ""));
     String part = "/v1/inbox/" + api.submitPart("a", 1, "").id().hex();
     calls.put("showReleaseToAgent", () -> api.call(ADA, part + "/release", ""));
     calls.put("listGrants", () -> api.send("/v1/requests/grants", "", ""));

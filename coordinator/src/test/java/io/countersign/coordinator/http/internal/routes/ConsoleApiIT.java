@@ -330,6 +330,7 @@ class ConsoleApiIT {
         null,
         new NamedFile("a", 1, hash, format, Map.of()),
         null,
+        null,
         null);
   }
 

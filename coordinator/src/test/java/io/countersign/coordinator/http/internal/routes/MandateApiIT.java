@@ -14,16 +14,20 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.offline.EvidenceCheck;
+import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -98,9 +102,75 @@ class MandateApiIT {
         Map.of("mandate", batch.parent().id().hex(), "slot", slot));
   }
 
-  private static HttpResponse<String> range(List<String> entries) throws Exception {
+  private HttpResponse<String> slice(Mandate batch, int first, int... documents) throws Exception {
+    Map<String, Object> fields = Map.of("mandate", batch.parent().id().hex(), "slot", first);
     return api.send(
-        REQUESTS + "/range?wait=30", "{\"entries\":[" + String.join(",", entries) + "]}", "");
+        REQUESTS + "?wait=30",
+        MandateSamples.body(
+            samples.order(batch, first, documents), MandateSamples.content(documents), fields),
+        "");
+  }
+
+  @Test
+  void anEntryOfASliceIsFoundByItsOwnIdAndIsNeverSignedAgain() throws Exception {
+    Mandate batch = samples.batch(7);
+    String id = approved(batch);
+    JsonNode slice = json(slice(batch, 1, 1, 2, 3));
+    String second = samples.use(batch, 2, 2).id().hex();
+
+    JsonNode entry = json(api.send(REQUESTS + "/" + second.substring(0, 12), "", ""));
+
+    assertThat(entry.get("id").asText()).isEqualTo(second);
+    Octets signature = Octets.of(entry.get("signature").binaryValue());
+    assertThat(Octets.of(slice.get("signature").binaryValue()).split(signature.length()).get(1))
+        .isEqualTo(signature);
+    EvidenceFile evidence =
+        EvidenceFile.parse(
+            api.send(REQUESTS + "/" + second + "/evidence", "", "")
+                .body()
+                .getBytes(StandardCharsets.UTF_8));
+    assertThat(EvidenceCheck.report(evidence, RING.pin()).findings().requestId().hex())
+        .isEqualTo(second);
+    assertThat(
+            json(api.send(REQUESTS + "/history?state=signed&text=" + id, "", "")).get("requests"))
+        .extracting(row -> row.get("digest").asText())
+        .containsExactlyElementsOf(
+            Stream.of(3, 2, 1).map(slot -> MandateSamples.document(slot).sha256().hex()).toList());
+
+    // The batch learns of its signed entries a moment after the requester.
+    for (int i = 0; i < 300 && !slice(batch, 3, 3, 0).body().contains("mandate:slot-used"); i++) {
+      Thread.sleep(100);
+    }
+    assertThat(slice(batch, 3, 3, 4).body()).contains("mandate:slot-used");
+    JsonNode alone = json(use(batch, 2, Map.of("mandate", id, "slot", 2)));
+    assertThat(alone.get("signature")).isEqualTo(entry.get("signature"));
+    assertThat(
+            api.send(
+                    REQUESTS + "?wait=30",
+                    MandateSamples.body(
+                        samples.use(batch, 2, 99),
+                        MandateSamples.document(2),
+                        Map.of("mandate", id, "slot", 2)),
+                    "")
+                .body())
+        .contains("mandate:slot-used");
+  }
+
+  @Test
+  void aSliceIsRefusedWithABadEntryOrWithoutItsBatch() throws Exception {
+    Mandate batch = samples.batch(5);
+    approved(batch);
+
+    assertThat(slice(batch, 0, 0, 1, 4).body()).contains("request:digest");
+    assertThat(
+            api.send(
+                    REQUESTS,
+                    MandateSamples.body(
+                        samples.order(batch, 0, 0, 1), MandateSamples.content(0, 1), Map.of()),
+                    "")
+                .statusCode())
+        .isEqualTo(400);
+    assertThat(json(slice(batch, 0, 0, 1, 2)).get("state").asText()).isEqualTo("signed");
   }
 
   /** Here the history cannot answer at all. In use, it is too slow for a batch's entries. */
@@ -119,46 +189,6 @@ class MandateApiIT {
       assertThat(signed.get("state").asText()).isEqualTo("signed");
     } finally {
       old.end();
-    }
-  }
-
-  @Test
-  void eachEntryOfARangeIsJudgedAlone() throws Exception {
-    Mandate batch = samples.batch(4);
-    String id = approved(batch);
-    JsonNode first =
-        json(range(
-                List.of(
-                    entry(batch, 0, 0),
-                    entry(batch, 1, 3),
-                    "{\"request\":\"x\",\"slot\":1}",
-                    entry(batch, 2, 2))))
-            .get("entries");
-    assertThat(first)
-        .extracting(one -> one.path("state").asText())
-        .containsExactly("signed", "", "", "signed");
-    assertThat(first.at("/1/detail").asText()).contains("mandate:entry");
-    assertThat(first.at("/2/status").asInt()).isEqualTo(422);
-
-    json(
-        api.send(
-            REQUESTS + "/" + id + "/end", "{\"statement\": \"" + samples.end(batch) + "\"}", ""));
-    JsonNode second = json(range(List.of(entry(batch, 2, 2), entry(batch, 3, 3)))).get("entries");
-    assertThat(second.at("/0/signature").asText())
-        .isNotEmpty()
-        .isEqualTo(first.at("/3/signature").asText());
-    assertThat(second.at("/1/detail").asText()).contains("mandate:ended");
-  }
-
-  @Test
-  void aMalformedRangeIsRefusedWhole() throws Exception {
-    String entry = entry(samples.batch(2), 0, 0);
-    for (List<String> entries :
-        List.of(
-            Collections.nCopies(RangeBody.MAX_ENTRIES + 1, entry),
-            List.of(entry, "null"),
-            List.of(entry, "{\"request\":\"x\"}"))) {
-      assertThat(range(entries).statusCode()).isEqualTo(400);
     }
   }
 

@@ -57,7 +57,8 @@ record Effects(Ring ring, SigningRequest request, RequestView view, String agent
       case GRANT -> "gives the grant";
       case UNLOCK -> "opens the shares";
       case UNWRAP -> "releases the secret";
-      case DOCUMENT, X509, CRL, OCSP, CSR, CMS, JWS, TIMESTAMP, SSH, LICENCE, UNKNOWN -> "signs";
+      case DOCUMENT, X509, CRL, OCSP, CSR, CMS, JWS, TIMESTAMP, SSH, LICENCE, SLICE, UNKNOWN ->
+          "signs";
     };
   }
 

@@ -1,7 +1,10 @@
 package io.countersign.admin.internal.file;
 
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Use;
+import io.countersign.protocol.evidence.internal.oidc.JobFacts;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
@@ -21,17 +24,25 @@ public record SplitEvidence(EvidenceFile file, Octets list) {
   public static SplitEvidence of(EvidenceFile whole) {
     return whole
         .use()
-        .map(use -> new SplitEvidence(withList(whole, use, Octets.EMPTY), use.content()))
+        .map(use -> new SplitEvidence(whole.withList(Octets.EMPTY), use.content()))
         .orElseGet(() -> new SplitEvidence(whole, Octets.EMPTY));
   }
 
   /** Returns the complete evidence file, with the list put back. */
   public EvidenceFile whole() {
-    return file.use().map(use -> withList(file, use, list)).orElse(file);
+    return file.withList(list);
   }
 
-  private static EvidenceFile withList(EvidenceFile file, Use use, Octets list) {
-    return file.under(new Use(use.parent(), list, use.slot()));
+  /** Returns the request that was signed, as the evidence states it. */
+  public SigningRequest request() {
+    return EvidenceCheck.claimedRequest(file, list);
+  }
+
+  /** Returns that request's id. */
+  public Octets requestId() {
+    return file.entrySignature().isPresent()
+        ? Slice.id(request())
+        : JobFacts.unverified(file.signedRequest()).id();
   }
 
   /** Returns the JWS of the batch or grant. */

@@ -3,10 +3,13 @@ package io.countersign.admin.internal.session;
 import io.countersign.admin.internal.file.EvidenceFiles;
 import io.countersign.admin.internal.file.EvidenceRecords;
 import io.countersign.admin.internal.file.SplitEvidence;
+import io.countersign.client.internal.Answer;
 import io.countersign.protocol.internal.record.TrustAnchor;
 import io.countersign.protocol.offline.EvidenceFile;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * coordinator to leave those out, and adds them from memory. Thread-safe.
  */
 public final class EvidenceFetcher {
+  private static final int KEPT_SLICES = 4;
+
   private @Nullable EvidenceRecords records;
 
   /** The last complete evidence of a signature under a batch or grant. */
@@ -22,6 +27,36 @@ public final class EvidenceFetcher {
 
   /** True while the coordinator leaves out the shared parts. */
   private volatile boolean omitsSharedParts;
+
+  /** The evidence of the slices that were fetched last, by the id of their order. */
+  private final SequencedMap<String, SplitEvidence> slices = new LinkedHashMap<>();
+
+  /**
+   * Returns the unverified evidence behind an answer. The entries of a slice share one download.
+   */
+  public SplitEvidence fetch(SigningSession session, Answer signed) throws InterruptedException {
+    if (signed.slice().isEmpty()) {
+      return fetch(session, signed.status().id());
+    }
+    SplitEvidence shared = ofSlice(session, signed.slice().get().order());
+    return new SplitEvidence(
+        EvidenceFiles.checked(
+            () -> shared.file().ofEntry(signed.slice().get().slot(), signed.signature())),
+        shared.list());
+  }
+
+  private synchronized SplitEvidence ofSlice(SigningSession session, String order)
+      throws InterruptedException {
+    SplitEvidence known = slices.get(order);
+    if (known == null) {
+      known = download(session, order);
+      slices.put(order, known);
+      if (slices.size() > KEPT_SLICES) {
+        slices.pollFirstEntry();
+      }
+    }
+    return known;
+  }
 
   /** Returns the evidence of a signed request, unverified. */
   public SplitEvidence fetch(SigningSession session, String id) throws InterruptedException {

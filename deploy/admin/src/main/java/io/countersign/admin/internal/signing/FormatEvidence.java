@@ -123,7 +123,7 @@ record FormatEvidence(String sentence, EvidenceReport report, Optional<SubjectCh
   /** Finds the signature that the evidence is for, among those of a file. */
   private static EvidenceReport report(
       SplitEvidence evidence, Ring ring, List<RebuiltInput.Signed> candidates) {
-    SigningRequest request = SignedRequest.again(evidence.file().signedRequest());
+    SigningRequest request = EvidenceFiles.checked(evidence::request);
     for (RebuiltInput.Signed one : candidates) {
       ToBeSigned input = one.input();
       if (request.algorithm() == input.algorithm()

@@ -1,7 +1,6 @@
 package io.countersign.admin.internal.signing;
 
 import io.countersign.admin.AdminException;
-import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.EvidenceFiles;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.ReleaseEvidence;
@@ -9,7 +8,6 @@ import io.countersign.admin.internal.file.SplitEvidence;
 import io.countersign.admin.internal.file.VerificationException;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.internal.text.Causes;
-import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,13 +46,6 @@ public final class ListEvidenceWriter {
     this.progress = progress;
     this.list = files.list();
     List<ListedFiles.Item> all = files.all();
-    if (list.oneEvidenceFile() && all.size() > ReleaseEvidence.MAX_ENTRIES) {
-      throw list.mistake(
-          all.get(ReleaseEvidence.MAX_ENTRIES).rule().line(),
-          "one evidence file holds at most "
-              + ReleaseEvidence.MAX_ENTRIES
-              + " signatures: split the list");
-    }
     for (ListedFiles.Item item : all) {
       outputs.computeIfAbsent(destination(list, item), file -> output(file, item, others));
     }
@@ -102,14 +93,7 @@ public final class ListEvidenceWriter {
     if (Files.isRegularFile(file)) {
       mergeOrArchive(file, collected);
     }
-    byte[] content = release.octets();
-    if (content.length > EvidenceFile.MAX_OCTETS) {
-      throw new AdminException(
-          Reason.LOCAL,
-          file
-              + " would have over 64 MiB: remove 'one-evidence-file' from the list, and repeat the command");
-    }
-    write(file, content);
+    write(file, EvidenceFiles.checked(release::octets));
   }
 
   private Optional<String> releaseOf(ListedFiles.Item item) throws IOException {

@@ -57,6 +57,6 @@ public record RawSigning(
 
   private Octets evidence(Reply signed) throws InterruptedException {
     Subject subject = new Subject(spec.size(), algorithm -> spec.digest(), spec::content);
-    return VerifiedEvidence.fetch(session, signed.id(), subject, signed.signature()).file();
+    return VerifiedEvidence.fetch(session, subject, signed).file();
   }
 }

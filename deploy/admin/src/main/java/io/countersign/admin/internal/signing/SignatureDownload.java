@@ -66,8 +66,8 @@ public record SignatureDownload(SigningSession session, String id, RequestView f
             .follow(Answer.of(Json.write(first)), wait, session.requestProgress());
     Reply reply = Reply.of(answer, answer.isSigned());
     if (reply.isDone()) {
-      VerifiedEvidence verified = VerifiedEvidence.fetch(session, id, subject, reply.signature());
-      if (!verified.findings().request().name().equals(first.name())) {
+      VerifiedEvidence verified = VerifiedEvidence.fetch(session, subject, reply);
+      if (!reply.id().equals(id) || !verified.findings().request().name().equals(first.name())) {
         throw new AdminException(
             Reason.INTEGRITY, "the coordinator shows another name than the request has");
       }

@@ -38,18 +38,17 @@ record VerifiedEvidence(SplitEvidence split, Findings findings) {
   /**
    * Fetches and checks it.
    *
-   * @param id the whole id of the request
-   * @param signature as the coordinator released it
+   * @param signed the coordinator's answer, with the signature
    * @throws AdminException if it does not show that this signature was made for this request
    */
-  static VerifiedEvidence fetch(
-      SigningSession session, String id, Subject document, Octets signature)
+  static VerifiedEvidence fetch(SigningSession session, Subject document, Reply signed)
       throws InterruptedException {
-    SplitEvidence split = session.evidenceFetcher().fetch(session, id);
+    SplitEvidence split = session.evidenceFetcher().fetch(session, signed.answer());
     Ring ring = session.evidenceFetcher().records(session).verify(split);
     Findings found =
         EvidenceFiles.checked(() -> split.report(ring, document, Optional.empty())).findings();
-    if (!found.signature().octets().equals(signature) || !found.requestId().hex().equals(id)) {
+    if (!found.signature().octets().equals(signed.signature())
+        || !found.requestId().hex().equals(signed.id())) {
       throw new AdminException(
           Reason.INTEGRITY, "the coordinator's evidence is for another signature or request");
     }
@@ -59,7 +58,7 @@ record VerifiedEvidence(SplitEvidence split, Findings findings) {
   static VerifiedEvidence fetch(SigningSession session, ToBeSigned bytes, Reply signed)
       throws InterruptedException {
     Subject subject = new Subject(bytes.size(), algorithm -> bytes.digest(), bytes::content);
-    return fetch(session, signed.id(), subject, signed.signature());
+    return fetch(session, subject, signed);
   }
 
   /** Returns the bytes to store. */

@@ -63,6 +63,7 @@ public record Headline(String kind, String sentence) {
       case UNWRAP ->
           new Headline(
               "Unseal", "give " + request.requester() + " a secret that " + key + " protects");
+      case SLICE -> new Headline("Slice", "sign entries of an approved batch with " + key);
       case UNKNOWN -> new Headline("Unknown request", sign);
     };
   }

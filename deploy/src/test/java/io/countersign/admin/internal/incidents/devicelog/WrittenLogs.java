@@ -153,6 +153,7 @@ final class WrittenLogs extends Clock implements Closeable {
         null,
         null,
         null,
+        null,
         null);
   }
 

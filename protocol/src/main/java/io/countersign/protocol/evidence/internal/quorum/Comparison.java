@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.internal.request.OwnRequests;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -30,6 +31,14 @@ public record Comparison(String key, String document, Seen needed) {
   /** Returns the demand for a request that is itself signed. */
   public static Comparison of(Ring ring, SigningRequest request) {
     return of(ring, request, request.form().equals(SigningRequest.FORM_CONTENT));
+  }
+
+  /** Returns the strongest demand of some requests that are signed. */
+  public static Comparison ofAll(Ring ring, List<SigningRequest> requests) {
+    return requests.stream()
+        .map(one -> of(ring, one))
+        .max(Comparator.comparing(Comparison::needed))
+        .orElseThrow();
   }
 
   /** Returns the demand for a request that is approved; for a batch, the strongest of an entry. */

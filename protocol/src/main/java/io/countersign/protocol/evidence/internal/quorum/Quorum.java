@@ -37,7 +37,7 @@ import java.util.function.Consumer;
  * @param need the number of approvals; 0 only for an {@link AutomaticRecord}
  * @param chained true if each approval must cover the one before it
  * @param local true for a {@link LocalChange}
- * @param use the request to be signed, if {@code request} is the {@code Mandate} that covers it
+ * @param uses the requests to be signed, if {@code request} is the {@code Mandate} that covers them
  */
 public record Quorum(
     Ring ring,
@@ -46,49 +46,38 @@ public record Quorum(
     int need,
     boolean chained,
     boolean local,
-    Optional<SigningRequest> use) {
+    List<SigningRequest> uses) {
 
   /** Returns the quorum of a signing device. Pass a {@link Ring#snapshot}. */
   public static Quorum of(Ring ring, SigningRequest request, String device) {
     if (AutomaticRecord.isDeclared(ring, request)) {
-      return new Quorum(ring, request, device, 0, false, false, Optional.empty());
+      return new Quorum(ring, request, device, 0, false, false, List.of());
     }
     boolean chained = ring.settings(request.key()).chained();
     Optional<AccessPolicy.LocalClass> managed = LocalChange.declared(ring, request);
     if (managed.isPresent()) {
       return new Quorum(
-          ring,
-          request,
-          managed.get().device(),
-          managed.get().quorum(),
-          chained,
-          true,
-          Optional.empty());
+          ring, request, managed.get().device(), managed.get().quorum(), chained, true, List.of());
     }
     int need =
         ring.key(request.key()).map(key -> ring.quorum(key, device)).orElse(Integer.MAX_VALUE);
-    return new Quorum(ring, request, device, need, chained, false, Optional.empty());
+    return new Quorum(ring, request, device, need, chained, false, List.of());
   }
 
   /**
    * Returns the quorum for a {@code Use}: that of its mandate, without the machines whose rules do
-   * not allow this use.
+   * not allow it. An approval counts for a slice only if it counts for each entry.
    */
-  public static Quorum ofUse(Ring ring, SigningRequest parent, SigningRequest use, String device) {
+  public static Quorum ofUse(
+      Ring ring, SigningRequest parent, List<SigningRequest> uses, String device) {
     Quorum whole = of(ring, parent, device);
     return new Quorum(
-        ring,
-        parent,
-        whole.approvingDevice,
-        whole.need,
-        whole.chained,
-        whole.local,
-        Optional.of(use));
+        ring, parent, whole.approvingDevice, whole.need, whole.chained, whole.local, uses);
   }
 
   /** Returns the statement that approvals must make about the bytes to be signed. */
   public Comparison comparison() {
-    return Comparison.of(ring, use.orElse(request));
+    return Comparison.ofAll(ring, uses.isEmpty() ? List.of(request) : uses);
   }
 
   /** Returns the agents who may approve, including those whose card is revoked or expired. */
@@ -201,7 +190,11 @@ public record Quorum(
     if (local && policy.kind(agent.name()) != AgentKind.PERSON) {
       return objection("approval:rule", " is a machine, and only people decide a local change");
     }
-    return objection(policy, request, use, agent.name());
+    return uses.isEmpty()
+        ? objection(policy, request, Optional.empty(), agent.name())
+        : uses.stream()
+            .flatMap(use -> objection(policy, request, Optional.of(use), agent.name()).stream())
+            .findFirst();
   }
 
   private static Optional<Objection> objection(
@@ -303,14 +296,15 @@ public record Quorum(
       Consumer<Acting> unrevoked,
       Consumer<String> notCounted) {
     Ring.Party device = ring.party(approvingDevice).orElseThrow();
+    Comparison comparison = comparison();
     List<SignedApproval> verified = new ArrayList<>();
     for (String text : approvals) {
       try {
         SignedApproval approval = SignedApproval.verified(text, signed, ring, device, now);
-        if (use.isPresent()) {
+        if (!uses.isEmpty()) {
           requireEntitled(ring.agent(approval.approval().agent(), approvingDevice).orElseThrow());
         }
-        comparison().require(approval);
+        comparison.require(approval);
         approval.acting().ifPresent(unrevoked);
         verified.add(approval);
       } catch (EvidenceException e) {

@@ -220,7 +220,17 @@ public final class Mandate {
         slot >= 0 && slot < terms.slots(),
         "mandate:slot",
         "the " + kind + " covers " + terms.slots() + " signatures and no more: ask for a new one");
-    if (terms instanceof Batch batch) {
+    if (terms instanceof Batch && Slice.isOrder(use)) {
+      List<Integer> slots = Slice.slots(use);
+      check(
+          slots.contains(slot)
+              && slots.size() > 1
+              && slots.size() <= Slice.MAX_ENTRIES
+              && slots.getLast() < terms.slots()
+              && use.name().equals(Slice.name(parent.id(), slots.getFirst(), slots.size())),
+          "mandate:slot",
+          "a slice must name 2 to " + Slice.MAX_ENTRIES + " entries of its batch");
+    } else if (terms instanceof Batch batch) {
       check(
           batch.entries().get(slot).describes(use),
           "mandate:entry",

@@ -34,7 +34,7 @@ public final class Rebuilders {
    */
   public static boolean covers(RequestKind kind) {
     return PURPOSES.contains(kind.purpose())
-        || kind == RequestKind.BATCH
+        || kind.approvers() == RequestKind.Approvers.PER_ENTRY
         || kind == RequestKind.UNLOCK;
   }
 

@@ -4,12 +4,12 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.file.EvidenceFiles;
+import io.countersign.admin.internal.file.SplitEvidence;
 import io.countersign.admin.internal.session.RequestIds;
 import io.countersign.coordinator.ArchivedRequest;
 import io.countersign.coordinator.internal.retention.ArchiveBatch;
 import io.countersign.deploy.config.RecordFolder;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
@@ -52,9 +52,8 @@ public record ArchivedEvidence(String id, EvidenceFile evidence) {
 
   /** Takes one signature's evidence out of that of its release. */
   public static ArchivedEvidence ofRelease(Path release, Path signature) throws IOException {
-    EvidenceFile file = EvidenceFiles.readFor(release, signature).whole();
-    return new ArchivedEvidence(
-        EvidenceFiles.checked(() -> JobFacts.unverified(file.signedRequest())).id().hex(), file);
+    SplitEvidence found = EvidenceFiles.readFor(release, signature);
+    return new ArchivedEvidence(EvidenceFiles.checked(found::requestId).hex(), found.whole());
   }
 
   /** Checks the evidence. A failure gives no report, but an auditor needs that file too. */

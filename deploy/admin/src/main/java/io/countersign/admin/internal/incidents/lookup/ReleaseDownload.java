@@ -13,7 +13,6 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.internal.subject.SignedPath;
-import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.HashMap;
@@ -99,13 +98,7 @@ public record ReleaseDownload(SignedRequests requests, String release) {
         "is that of another release");
     int found = all.paths().size();
     require(found == counts.values().stream().mapToLong(Long::longValue).sum(), "lacks signatures");
-    byte[] content = all.octets();
-    if (found > ReleaseEvidence.MAX_ENTRIES || content.length > EvidenceFile.MAX_OCTETS) {
-      throw new AdminException(
-          Reason.LOCAL,
-          "the release is too large for one file: fetch each request of 'countersign request list'");
-    }
-    return Octets.of(content);
+    return Octets.of(EvidenceFiles.checked(all::octets));
   }
 
   private void require(boolean holds, String otherwise) {

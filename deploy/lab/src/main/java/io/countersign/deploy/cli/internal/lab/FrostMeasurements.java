@@ -43,14 +43,15 @@ record FrostMeasurements(SecretArithmetic engine) {
     SecureRandom random = new SecureRandom();
     HeaderHash header = new HeaderHash(Octets.EMPTY.sha256());
     try (LocalFrostKey key = LocalFrostKey.generate(THRESHOLD, engine, random);
-        FrostNonces others = FrostNonces.generate(engine, random, header, key.secrets().get(1))) {
+        FrostNonces others =
+            FrostNonces.generate(engine, random, header, 0, key.secrets().get(1))) {
       double own = Double.MAX_VALUE;
       double bare = Double.MAX_VALUE;
       byte[] point = Arrays.copyOf(others.commitment().toByteArray(), Point.BYTES);
       for (int round = 0; round < ROUNDS; round++) {
         long start = System.nanoTime();
         try (FrostNonces nonces =
-            FrostNonces.generate(engine, random, header, key.secrets().get(0))) {
+            FrostNonces.generate(engine, random, header, 0, key.secrets().get(0))) {
           var _ =
               nonces.sign(
                   key.record(),

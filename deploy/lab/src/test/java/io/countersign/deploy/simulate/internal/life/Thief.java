@@ -232,6 +232,7 @@ final class Thief {
         null,
         null,
         null,
+        null,
         null);
   }
 

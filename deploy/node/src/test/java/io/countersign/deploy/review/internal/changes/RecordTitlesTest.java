@@ -58,6 +58,7 @@ class RecordTitlesTest {
         null,
         null,
         null,
+        null,
         null);
   }
 
