@@ -1,8 +1,6 @@
 package io.countersign.protocol.evidence;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import io.countersign.protocol.evidence.internal.form.MayLack;
-import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
+import io.countersign.protocol.evidence.RestoredView.Head;
 import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Family;
@@ -22,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The canonical encoding of a verified {@link Ring}: all that it needs to verify later records
@@ -34,25 +31,10 @@ import org.jspecify.annotations.Nullable;
 public final class RingState {
   private static final String TYPE = "countersign-ring-state";
   private static final String CHECK = "ring-state";
-  private static final int VERSION = 1;
+  private static final int VERSION = RestoredView.VERSION;
   private static final int HASH_OCTETS = 32;
 
   private RingState() {}
-
-  /**
-   * @param hashes the hashes of all records, concatenated
-   */
-  @ReadsUpTo(VERSION)
-  @MayLack("offsetsFrom")
-  record Head(
-      String type,
-      int v,
-      int formatVersion,
-      long settled,
-      PendingChanges pending,
-      List<String> setApart,
-      Octets hashes,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable Map<String, Integer> offsetsFrom) {}
 
   /** See {@link RingPast}. Public keys are in hex, and holdings are {@code KEY/DEVICE}. */
   private record Past(
@@ -78,16 +60,6 @@ public final class RingState {
       return new Ring.KeySet(record, recordId, sharings(families), deleted);
     }
   }
-
-  /** The parts of a {@link RingView} that it does not index by itself. */
-  record Decoded(
-      Head head,
-      Configuration content,
-      List<Octets> hashes,
-      Map<String, Ring.KeySet> keys,
-      List<Ring.KeySet> replaced,
-      RingPast past,
-      Continuity continuity) {}
 
   /** Returns the state at the ring's current record. */
   public static byte[] encode(Ring ring) {
@@ -151,7 +123,7 @@ public final class RingState {
     Lazy<Past> past = new Lazy<>(() -> Json.read(CHECK, rest, Past.class));
     return new Ring(
         new RingView(
-            new Decoded(
+            new RestoredView(
                 head,
                 content,
                 hashes(head),

@@ -134,7 +134,7 @@ final class RingView {
   }
 
   /** Restores a view that was validated before. */
-  RingView(RingState.Decoded state) {
+  RingView(RestoredView state) {
     this.record = state.content().record();
     this.policy = state.content().policy();
     this.hashes = state.hashes();

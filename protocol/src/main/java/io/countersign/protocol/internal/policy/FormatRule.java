@@ -10,7 +10,6 @@ import io.countersign.protocol.evidence.internal.quorum.Comparison;
 import io.countersign.protocol.evidence.internal.request.FirstCertification;
 import io.countersign.protocol.evidence.internal.request.OwnRequests;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
-import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Map;
 import java.util.Optional;
@@ -55,7 +54,7 @@ final class FormatRule {
     FileSubject subject = request.subject();
     String format = subject == null ? FormatGroup.RAW.label() : subject.format();
     Map<String, String> parameters = subject == null ? Map.of() : subject.parameters();
-    String name = "'" + NamedFile.nameOf(request) + "'";
+    String name = "'" + (subject == null ? request.name() : subject.name()) + "'";
     FormatGroup group = limits.group();
     Breach.unless(
         FormatGroup.of(format, parameters).equals(Optional.of(group)),
