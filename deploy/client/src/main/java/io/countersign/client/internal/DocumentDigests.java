@@ -27,6 +27,12 @@ public record DocumentDigests(long size, Map<String, Octets> digests, Optional<O
   private static final int BUFFER = 256 * 1024;
 
   /**
+   * Most files of a release are small, and clearing the large buffer takes longer than hashing
+   * them.
+   */
+  private static final int FIRST_BUFFER = 16 * 1024;
+
+  /**
    * Reads the stream to its end.
    *
    * @param hashes the names of the hash functions to compute
@@ -36,7 +42,7 @@ public record DocumentDigests(long size, Map<String, Octets> digests, Optional<O
     hashes.forEach(name -> running.put(name, digest(name)));
     List<MessageDigest> all = new ArrayList<>(running.values());
     ByteArrayOutputStream small = new ByteArrayOutputStream();
-    byte[] buffer = new byte[BUFFER];
+    byte[] buffer = new byte[FIRST_BUFFER];
     long size = 0;
     for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
       for (MessageDigest digest : all) {
@@ -45,6 +51,9 @@ public record DocumentDigests(long size, Map<String, Octets> digests, Optional<O
       size += n;
       if (size <= Wire.MAX_CONTENT) {
         small.write(buffer, 0, n);
+      }
+      if (size > BUFFER && buffer.length < BUFFER) {
+        buffer = new byte[BUFFER];
       }
     }
     Map<String, Octets> digests = new LinkedHashMap<>();

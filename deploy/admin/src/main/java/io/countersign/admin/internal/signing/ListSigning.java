@@ -20,6 +20,7 @@ import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.PreparedRequest;
 import io.countersign.client.internal.ReleaseRequests;
 import io.countersign.client.internal.Reply;
+import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -30,7 +31,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.PublicKey;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ import java.util.function.UnaryOperator;
  * same call, repeated later, collects the signatures.
  */
 public final class ListSigning {
-  private static final int MOST_FETCHES = 16;
+  private static final int MOST_WRITES = 64;
 
   private final SigningSession session;
   private final ListedFiles files;
@@ -61,14 +61,14 @@ public final class ListSigning {
   /** The first signatures of a format that signs each again, with a comment. */
   private final Map<ListedFiles.Item, FirstHalf> halves = new HashMap<>();
 
-  /** The files whose evidence is being fetched, oldest first. */
-  private final Deque<Fetch> fetches = new ArrayDeque<>();
+  /** The files that are being written, oldest first. */
+  private final Deque<Write> writes = new ArrayDeque<>();
 
   private final Workers workers = new Workers();
   private final ListEvidenceWriter evidence;
   private int written;
 
-  private record Fetch(ListedFiles.Item item, Future<Reply> result) {}
+  private record Write(ListedFiles.Item item, Future<Reply> result) {}
 
   private record FirstHalf(Prepared prepared, Reply signed) {}
 
@@ -157,7 +157,7 @@ public final class ListSigning {
     } finally {
       evidence.finish();
     }
-    if (written == files.all().size()) {
+    if (written == files.count()) {
       String line = receipt(release.id(), after, SignedPath::composed) + "\n";
       for (OutputFile receipt : receipts) {
         receipt.write(Octets.of(line.getBytes(StandardCharsets.UTF_8)));
@@ -296,37 +296,52 @@ public final class ListSigning {
 
   private void deliver(ListedFiles.Item item, Prepared prepared, Answer use)
       throws InterruptedException {
-    PublicKey key = session.key(item.rule().key()).verificationKey();
-    Reply reply = Reply.verified(use, key, prepared.toBeSigned());
     FirstHalf first = halves.get(item);
+    boolean commented = prepared.state().containsKey(Prepared.COMMENT);
+    if (use.isSigned() && first == null && !commented) {
+      write(item, prepared, Reply.of(use, /* done= */ true)); // Its evidence verifies it.
+      return;
+    }
+    Reply reply = verified(item, prepared, use);
     if (!reply.isDone()) {
       note(item, reply);
     } else if (first != null) {
       write(item, first.prepared(), new Reply(Outcome.DONE, List.of(first.signed().answer(), use)));
-    } else if (prepared.state().containsKey(Prepared.COMMENT)) {
-      halves.put(item, new FirstHalf(prepared, reply));
     } else {
-      write(item, prepared, reply);
+      halves.put(item, new FirstHalf(prepared, reply));
     }
   }
 
+  private Reply verified(ListedFiles.Item item, Prepared prepared, Answer use) {
+    return Reply.verified(
+        use, session.key(item.rule().key()).verificationKey(), prepared.toBeSigned());
+  }
+
+  /** A large file may take much of the heap, and a time-stamp authority may limit its rate. */
   private void write(ListedFiles.Item item, Prepared prepared, Reply signed)
       throws InterruptedException {
-    FileJob job = jobs.of(item);
-    try {
-      boolean kept = !force && Files.exists(item.result());
-      job.attach(prepared, signed);
-      fetches.add(new Fetch(item, workers.start(() -> prove(item, prepared, signed, kept))));
-    } catch (IOException | AdminException | FormatException | ClientException | ApiException e) {
-      results.put(item, new SeveralFiles.Failed(job, e));
-    }
-    settle(MOST_FETCHES);
+    boolean alone =
+        item.input().toFile().length() > Workers.SMALL_BYTES
+            || item.rule().option(FormatOptions.TIMESTAMP_URL).isPresent();
+    writes.add(new Write(item, workers.start(() -> writeProven(item, prepared, signed))));
+    settle(alone ? 0 : MOST_WRITES);
   }
 
-  /** Fetches, checks and stores a result's evidence, on a worker's thread. */
-  private Reply prove(ListedFiles.Item item, Prepared prepared, Reply signed, boolean kept)
+  /** Verifies a signature by its evidence, and stores both, on a worker's thread. */
+  private Reply writeProven(ListedFiles.Item item, Prepared prepared, Reply signed)
       throws IOException, InterruptedException {
-    SplitEvidence found = VerifiedEvidence.fetch(session, prepared.toBeSigned(), signed).split();
+    SplitEvidence found;
+    try {
+      found = VerifiedEvidence.fetch(session, prepared.toBeSigned(), signed).split();
+    } catch (AdminException e) {
+      Reply reply = verified(item, prepared, signed.answer());
+      if (reply.isDone()) {
+        throw e;
+      }
+      return reply;
+    }
+    boolean kept = !force && Files.exists(item.result());
+    jobs.of(item).attach(prepared, signed);
     // A job keeps any good signature of its input, which may be that of another release.
     if (kept && !fits(item, found)) {
       throw new AdminException(
@@ -344,16 +359,23 @@ public final class ListSigning {
         .isEmpty();
   }
 
-  /** Reports the files whose evidence has come, and waits until at most so many are left. */
+  /** Reports the files that are written, and waits until at most so many are left. */
   private void settle(int most) throws InterruptedException {
-    while (fetches.size() > most || (!fetches.isEmpty() && fetches.element().result().isDone())) {
-      Fetch fetch = fetches.remove();
-      ListedFiles.Item item = fetch.item();
+    while (writes.size() > most || (!writes.isEmpty() && writes.element().result().isDone())) {
+      Write oldest = writes.remove();
+      ListedFiles.Item item = oldest.item();
       try {
-        note(item, Workers.await(fetch.result()));
-        written++;
-        String name = SafeText.line(item.result().toString());
-        say("signed " + written + " of " + files.all().size() + ": " + name);
+        Reply reply = Workers.await(oldest.result());
+        note(item, reply);
+        if (reply.isDone()) {
+          say(
+              "signed "
+                  + ++written
+                  + " of "
+                  + files.count()
+                  + ": "
+                  + SafeText.line(item.result().toString()));
+        }
       } catch (IOException | AdminException | FormatException | ClientException | ApiException e) {
         results.put(item, new SeveralFiles.Failed(jobs.of(item), e));
       }
@@ -392,7 +414,7 @@ public final class ListSigning {
     if (hasEnded()) {
       second.forget();
     }
-    return written == files.all().size() ? Optional.empty() : Optional.of(batches);
+    return written == files.count() ? Optional.empty() : Optional.of(batches);
   }
 
   private Prepared comment(ListedFiles.Item item) {

@@ -45,9 +45,6 @@ import java.util.stream.Stream;
  * @param demands what the user requires of the approvals
  */
 public record ListVerification(ListedFiles files, TrustAnchor ring, Demands demands) {
-  /** Larger files are checked one at a time, to bound the memory. */
-  private static final int SMALL_BYTES = 4 * 1024 * 1024;
-
   /** The verdict on one signature. */
   public record Checked(ListedFiles.Item item, Verification.Result verdict) {}
 
@@ -179,7 +176,7 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
             workers.start(() -> new Checked(item, checkStored(item, stored, records)));
         started.add(future);
         if (Stream.of(item.input(), item.result(), item.evidence())
-            .anyMatch(file -> file.toFile().length() > SMALL_BYTES)) {
+            .anyMatch(file -> file.toFile().length() > Workers.SMALL_BYTES)) {
           Workers.await(future);
         }
       }

@@ -89,6 +89,10 @@ public record ListedFiles(
     return byKey.values().stream().flatMap(List::stream).toList();
   }
 
+  int count() {
+    return byKey.values().stream().mapToInt(List::size).sum();
+  }
+
   /** Returns the absolute paths of all that the list writes for these items. */
   static Set<Path> written(SigningList list, List<Item> items) {
     Set<Path> all = new HashSet<>();

@@ -7,10 +7,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/**
- * A small thread pool on which the files of a signing list are prepared or verified in parallel.
- */
+/** A small thread pool on which the files of a signing list are written or verified in parallel. */
 final class Workers implements AutoCloseable {
+  /** Larger files are handled one at a time, to bound the memory. */
+  static final int SMALL_BYTES = 4 * 1024 * 1024;
+
   private static final int THREADS = 4;
 
   private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);

@@ -14,26 +14,28 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 
 /** A file's size and SHA-256, which a second thread finds while a format reads the same file. */
 final class FileDigest {
+  private static final long WORTH_A_THREAD = 1 << 20;
+
   /** A stream would keep its last buffer even when closed, for each of a batch's files. */
   private final ReadableByteChannel in;
 
   private final CompletableFuture<DocumentDigests> result;
 
-  private FileDigest(ReadableByteChannel in) {
+  private FileDigest(ReadableByteChannel in, Executor thread) {
     this.in = in;
-    this.result =
-        CompletableFuture.supplyAsync(
-            () -> read(Channels.newInputStream(in)),
-            task -> {
-              DaemonThreads.start("file-digest", task);
-            });
+    this.result = CompletableFuture.supplyAsync(() -> read(Channels.newInputStream(in)), thread);
   }
 
   static FileDigest start(Path file) throws IOException {
-    return new FileDigest(Files.newByteChannel(file));
+    Executor thread =
+        Files.isRegularFile(file) && Files.size(file) < WORTH_A_THREAD
+            ? Runnable::run
+            : task -> DaemonThreads.start("file-digest", task);
+    return new FileDigest(Files.newByteChannel(file), thread);
   }
 
   /** Ends the thread, if it still reads. */
