@@ -28,8 +28,8 @@ public enum RequestKind {
   ADMIN(Purposes.ADMIN, Content.ADMIN, Approvers.NAMING_PURPOSE_OR_ADMIN_KEY, Action.SIGN),
   BATCH("batch", Content.MANDATE, Approvers.PER_ENTRY, Action.AUTHORIZE_USES),
   GRANT("grant", Content.MANDATE, Approvers.IN_ADVANCE, Action.AUTHORIZE_USES),
-  /** No key has this purpose. Only {@code SliceRule} lets it pass, with its batch. */
-  SLICE("slice", Content.NONE, Approvers.PER_ENTRY, Action.SIGN),
+  /** An order is never signed itself. Only {@code SliceRule} lets it pass, with its batch. */
+  SLICE("slice", Content.NONE, Approvers.PER_ENTRY, Action.REFUSE),
   UNLOCK(Purposes.UNLOCK, Content.UNLOCK, Approvers.WITH_OWN_CARD, Action.OPEN_SHARE),
   UNWRAP(Purposes.UNWRAP, Content.UNWRAP, Approvers.NAMING_PURPOSE_OR_KEY, Action.DECRYPT),
   /** Any other purpose. No key has it. */
