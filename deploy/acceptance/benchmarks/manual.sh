@@ -13,7 +13,7 @@ load() {
 }
 measure() {
   case $1 in
-    release) FORMS=one bash "$here/ci-list.sh" && TYPE=rsa FORMS=one FILES=100 bash "$here/ci-list.sh" ;;
+    release) bash "$here/ci-list.sh" && TYPE=rsa FILES=1000 WARM=100 bash "$here/ci-list.sh" ;;
     load) load ;;
     coordinators | peers | fetch) bash "$here/$1.sh" ;;
     service) ROUNDS=3 bash "$here/service.sh" ;;
