@@ -6,7 +6,8 @@
  * <ul>
  *   <li>Signing (start here): {@link PartialSigner} and {@link SerialSigner} raise a message to a
  *       {@link KeyShare} through {@code ShareExponentiation}; {@link Combiner} turns their results
- *       into a {@link Signature}.
+ *       into a {@link Signature}. {@link SliceEntries} combines an Ed25519 entry of a slice, and
+ *       verifies an entry of either type.
  *   <li>Attempts: {@link SessionHeader}, {@link SessionId}, {@code HeaderCheck}, {@link
  *       SignedOctets}.
  *   <li>Proofs and blame: {@link ProofOfCorrectness}, {@code CorrectnessStatement}, {@code

@@ -58,7 +58,7 @@ import java.util.Optional;
  *                    the same by the last device        proving       ProveHop to the one before
  *  27    combining   signature                          committed     Combined
  *  28    combining   culprits known at once             voting/wait   AttemptFailed (excluded), next plan
- *  29    combining   some value is wrong                proving       Prove to t
+ *  29    combining   some value is wrong                proving       Prove to t; for a slice, ProveEntry
  *  30    proving     last proof, refusal or deadline    blaming       blame
  *  31    blaming     culprits                           voting/wait   AttemptFailed (excluded), next plan
  *  32    blaming     no proof, or accuser was wrong     voting/wait   AttemptFailed, next plan without it
@@ -94,7 +94,7 @@ import java.util.Optional;
  *  54    mandate     t quorums full                     approved      ApprovalsGathered; the other agents are still asked
  *  55    mandate     a slot is used                     same          SlotUsed; Expired after a batch's last entry
  *  56    mandate     its requester ends it              refused       MandateEnded, Failed; Veto to all devices
- *  57    (nothing)   submitted under a mandate          as 5          Accepted, Covered; nobody is asked
+ *  57    (nothing)   submitted under a mandate          as 5          Accepted, Covered, for a slice Sliced; nobody is asked
  *  58    use         its mandate changed                as 5 or 52    Failed if the mandate has ended
  *  59    any open    a card answered an unlock offer    same          AnswerGiven; Unlock to the device
  *  60    any open    the device judged the answers      as 5 or 52    AnswersChecked; machines are asked again
@@ -110,9 +110,10 @@ import java.util.Optional;
  * </pre>
  *
  * <p>"Any open" does not include committed. "Asking" is voting, releasing, chaining or proving; in
- * proving, lines 15, 17 and 18 are line 30, and lines 47 and 48 do not apply. Exclusion is
- * permanent. After any other failure a device is avoided until it answers a probe and its backoff
- * is over.
+ * proving, lines 15, 17 and 18 are line 30, and lines 47 and 48 do not apply. Nor do they apply to
+ * a slice, whose commitments are checked only when a signer objects to one: line 18 then excludes
+ * its voter. Exclusion is permanent. After any other failure a device is avoided until it answers a
+ * probe and its backoff is over.
  */
 public final class RequestCore {
   static final String CANCELLED = "its requester cancelled it";

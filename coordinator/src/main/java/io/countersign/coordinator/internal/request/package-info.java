@@ -12,6 +12,7 @@
  *   <li>{@code RecordOrder} lets ordinary changes of the ring go before local ones.
  *   <li>Running an attempt: {@code Attempts}, {@code Phase}, {@code DeviceReplyHandler}, then
  *       {@code ParallelRound} or {@code SerialRound}, and {@code Proofs} after a wrong value.
+ *       {@code SliceRound} has what a parallel round does differently for a slice.
  *   <li>Batches and grants: {@code Mandates} for themselves, {@code Slots} for what they let in,
  *       and {@code Uses} for the requests under them.
  *   <li>{@code RequestViews} renders the state for clients.

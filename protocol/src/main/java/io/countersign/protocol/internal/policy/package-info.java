@@ -1,6 +1,7 @@
 /**
  * {@link SigningRule}, the rule for what a key may sign, shared by devices, agents and
- * coordinators, and {@link LimitRule}, which then applies the key's limits. Not a public API.
+ * coordinators, and {@link LimitRule}, which then applies the key's limits. {@link SliceRule}
+ * applies both to each entry of a slice. Not a public API.
  */
 @NullMarked
 package io.countersign.protocol.internal.policy;

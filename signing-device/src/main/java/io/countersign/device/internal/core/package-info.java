@@ -14,7 +14,8 @@
  * io.countersign.device.internal.core.Job} through the {@link
  * io.countersign.device.internal.core.ComputationLimiter}. {@link
  * io.countersign.device.internal.core.EffectQueue} holds each effect back until the log entries
- * before it are durable (I7).
+ * before it are durable (I7). {@link io.countersign.device.internal.core.PendingSlices} keeps a
+ * slice's checked entries from the vote until the release.
  */
 @NullMarked
 package io.countersign.device.internal.core;
