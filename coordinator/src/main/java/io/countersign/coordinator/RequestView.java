@@ -177,7 +177,7 @@ public record RequestView(
   }
 
   /**
-   * * Returns true if the state is final. It is not named like a getter, because the JSON property
+   * Returns true if the state is final. It is not named like a getter, because the JSON property
    * {@code ended} is a time.
    */
   public boolean over() {

@@ -1,6 +1,7 @@
 package io.countersign.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.AccessPolicy;
@@ -11,6 +12,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.Slice;
+import io.countersign.protocol.internal.policy.SliceRule;
 import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
@@ -137,6 +139,15 @@ class SliceDeviceTest {
     device.restart();
     assertRefuses(ATTEMPT.signPartially(), "attempt:retired");
     assertRefuses(ATTEMPT.prove(), "attempt:retired");
+  }
+
+  @Test
+  void refusesAnOrderForSerialMode() {
+    TestMandates.Draft order = MAKE.order(BATCH, 1, "b.jar", "c.exe");
+    order.mode = "serial";
+    assertThatThrownBy(() ->
+            SliceRule.require(ring, Bench.mainKey(), order.sign(), BATCH, order.content, Bench.NOW))
+        .hasMessageContaining("parallel mode");
   }
 
   @Test

@@ -172,7 +172,7 @@ final class AttemptCheck {
   }
 
   /**
-   * * Returns the result of an unwrap request, as the coordinator released it.
+   * Returns the result of an unwrap request, as the coordinator released it.
    *
    * @throws EvidenceException {@code evidence:missing}, {@code partial:signature}
    */

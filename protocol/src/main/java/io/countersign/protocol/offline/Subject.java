@@ -56,7 +56,7 @@ public record Subject(
   }
 
   /**
-   * * Requires a valid standard RSA signature of this document.
+   * Requires a valid standard RSA signature of this document.
    *
    * @throws EvidenceException {@code signature} if it is invalid, {@code signature:key} if another
    *     key made it, {@code signature:algorithm} if it uses another algorithm than requested

@@ -39,7 +39,6 @@ public final class Octets {
     return new Octets(HexFormat.of().parseHex(hex));
   }
 
-  /** Returns the number of bytes. */
   /** Returns the parts, one after another. */
   public static Octets join(List<Octets> parts) {
     ByteBuffer all = ByteBuffer.allocate(parts.stream().mapToInt(Octets::length).sum());
@@ -60,6 +59,7 @@ public final class Octets {
         .toList();
   }
 
+  /** Returns the number of bytes. */
   public int length() {
     return bytes.length;
   }

@@ -108,6 +108,7 @@ public record TestMandates(TestRing made, Instant now) {
     public String key = TestRing.MAIN;
     public String purpose = "document";
     public String requester = TestRing.REQUESTER;
+    public String mode = "parallel";
     public String name;
     public long notBefore = now.getEpochSecond();
     public long notAfter;
@@ -127,7 +128,7 @@ public record TestMandates(TestRing made, Instant now) {
           key,
           purpose,
           ALG,
-          "parallel",
+          mode,
           content.sha256().hex(),
           content.length(),
           name,

@@ -71,7 +71,8 @@ final class Messages {
             new HopSigned(REQUEST, 2, HEADER, new Hop(1, Y, Octets.EMPTY, SIGNATURE)),
             new DeviceProtocol.DecryptPartially(
                 new DeviceProtocol.SignPartially(REQUEST, 1, HEADER, List.of()), filled(96, 8)),
-            new Prove(REQUEST, 1, HEADER), new DeviceProtocol.ProveEntry(new Prove(REQUEST, 1, HEADER), 3),
+            new Prove(REQUEST, 1, HEADER),
+            new DeviceProtocol.ProveEntry(new Prove(REQUEST, 1, HEADER), 3),
             new DeviceProtocol.ProveHop(
                 REQUEST, 2, HEADER, List.of(new Hop(3, Y, filled(96, 8), SIGNATURE))),
             new Proved(REQUEST, 1, HEADER, 3, filled(96, 8)),

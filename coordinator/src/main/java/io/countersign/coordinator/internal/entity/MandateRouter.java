@@ -10,8 +10,9 @@ import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.request.RequestInput;
 import io.countersign.coordinator.internal.support.Replies;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.request.Grant;
+import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -32,12 +33,15 @@ public final class MandateRouter<M> {
   private final RequestIndex index;
   private final Map<Octets, RequestState> openMandates = new HashMap<>();
 
-  /** The slots of open uses, by the id of their mandate and then by their own. */
-  private final Map<Octets, Map<Octets, List<Integer>>> openUses = new HashMap<>();
+  /** The ids of open uses, by the id of their mandate. */
+  private final Map<Octets, Set<Octets>> openUses = new HashMap<>();
+
+  private final SlotClaims claims;
 
   public MandateRouter(RequestActors<M> requests, RequestIndex index) {
     this.requests = requests;
     this.index = index;
+    this.claims = new SlotClaims(index::isKnown);
   }
 
   /** Passes a use to its mandate. The quotas are checked first, so that no slot is wasted. */
@@ -48,36 +52,39 @@ public final class MandateRouter<M> {
       message.replyTo().tell(new CoordinatorCommand.Busy(full.get(), Replies.RETRY_AFTER));
       return Behaviors.same();
     }
-    if (overlapsOpenUse(message)) {
-      String why = "another request is signing the same entry of the batch";
-      // The entries of a refused slice are sent alone, and each then finds its own request.
-      message
-          .replyTo()
-          .tell(
-              Slice.isOrder(message.request().request())
-                  ? new CoordinatorCommand.NotTaken(new EvidenceException("mandate:slot-used", why))
-                  : new CoordinatorCommand.Busy(why, Replies.RETRY_AFTER));
-      return Behaviors.same();
-    }
     return requests.toRequest(
         message.mandate(), new RequestCommand.AdmitUse(message), message.replyTo());
   }
 
-  private boolean overlapsOpenUse(CoordinatorCommand.SubmitUse message) {
-    SigningRequest use = message.request().request();
-    List<Integer> slots =
-        Slice.isOrder(use) ? Slice.slots(use) : message.slot().stream().boxed().toList();
-    RequestState mandate = openMandates.get(message.mandate());
-    return mandate != null
-        && mandate.resolved().request().requester().equals(use.requester())
-        && RequestKind.of(mandate.resolved().request()) == RequestKind.BATCH
-        && openUses.getOrDefault(message.mandate(), Map.of()).entrySet().stream()
-            .filter(open -> !open.getKey().equals(message.request().id()))
-            .anyMatch(open -> open.getValue().stream().anyMatch(slots::contains));
-  }
-
+  /** Submits a use, unless another request has one of its entries. */
   public Behavior<M> onUseAdmitted(RequestNotice.UseAdmitted notice) {
-    return requests.submit(notice.use(), notice.client());
+    SignedRequest use = notice.use().request();
+    RequestInput.Under under = notice.use().under().orElseThrow();
+    Mandate mandate = under.mandate().resolved().mandate();
+    boolean sliced = Slice.isOrder(use.request());
+    // An entry that was asked for alone keeps that request's outcome, such as a veto.
+    boolean askedAlone =
+        sliced
+            && Slice.of(mandate, use.request()).entries().stream()
+                .map(Slice::id)
+                .anyMatch(index::isKnown);
+    if (mandate.terms() instanceof Grant
+        || (!askedAlone
+            && claims.claim(
+                mandate.parent().id(),
+                sliced ? Slice.slots(use.request()) : List.of(under.slot()),
+                use.id()))) {
+      return requests.submit(notice.use(), notice.client());
+    }
+    String why = "another request has the same entry of the batch";
+    // The entries of a refused slice are sent alone, and each then finds its own request.
+    notice
+        .client()
+        .tell(
+            sliced
+                ? new CoordinatorCommand.NotTaken(new EvidenceException("mandate:slot-used", why))
+                : new CoordinatorCommand.Busy(why, Replies.RETRY_AFTER));
+    return Behaviors.same();
   }
 
   public Behavior<M> onEnd(CoordinatorCommand.EndMandate message) {
@@ -89,10 +96,12 @@ public final class MandateRouter<M> {
     RequestState now = notice.mandate();
     Octets id = now.resolved().id();
     RequestState before = now.isOpen() ? openMandates.put(id, now) : openMandates.remove(id);
+    if (!now.isOpen()) {
+      claims.forget(id);
+    }
     if (before == null || !now.equalsApartFromSlots(before)) {
       openUses
-          .getOrDefault(id, Map.of())
-          .keySet()
+          .getOrDefault(id, Set.of())
           .forEach(use -> tell(use, new RequestInput.MandateSeen(now)));
     }
     return Behaviors.same();
@@ -104,9 +113,11 @@ public final class MandateRouter<M> {
     MandateState.Cover cover = notice.use().mandate().cover().orElseThrow();
     Octets mandateId = cover.mandate().id();
     RequestState mandate = openMandates.get(mandateId);
+    boolean ofBatch = RequestKind.of(cover.mandate().request()) == RequestKind.BATCH;
     List<Integer> slots = cover.slots(notice.use().resolved().request());
     if (notice.use().isOpen()) {
-      openUses.computeIfAbsent(mandateId, _ -> new HashMap<>()).put(id, slots);
+      var _ = ofBatch && claims.claim(mandateId, slots, id); // After a restart.
+      openUses.computeIfAbsent(mandateId, _ -> new HashSet<>()).add(id);
       if (mandate == null) {
         requests.child(mandateId).tell(new RequestCommand.Announce());
       } else {
@@ -114,15 +125,16 @@ public final class MandateRouter<M> {
       }
       return Behaviors.same();
     }
-    Map<Octets, List<Integer>> others = openUses.get(mandateId);
-    boolean wasOpen = others != null && others.remove(id) != null;
+    Set<Octets> others = openUses.get(mandateId);
+    boolean wasOpen = others != null && others.remove(id);
     if (others != null && others.isEmpty()) {
       openUses.remove(mandateId);
     }
+    if (notice.use().signature().isEmpty()) {
+      claims.free(mandateId, id);
+    }
     // After a restart, an entry whose signature is committed may end before its batch is read.
-    if ((mandate != null || wasOpen)
-        && RequestKind.of(cover.mandate().request()) == RequestKind.BATCH
-        && notice.use().signature().isPresent()) {
+    if ((mandate != null || wasOpen) && ofBatch && notice.use().signature().isPresent()) {
       index
           .running(mandateId)
           .ifPresent(batch -> batch.tell(new RequestCommand.EntrySigned(slots)));
@@ -133,7 +145,7 @@ public final class MandateRouter<M> {
   /** Leaves out the open uses, on which an approver has nothing to decide. */
   public List<RequestView> withoutOpenUses(List<RequestView> views) {
     Set<String> uses = new HashSet<>();
-    openUses.values().forEach(ids -> ids.keySet().forEach(id -> uses.add(id.hex())));
+    openUses.values().forEach(ids -> ids.forEach(id -> uses.add(id.hex())));
     return views.stream().filter(view -> !uses.contains(view.id())).toList();
   }
 

@@ -210,7 +210,7 @@ public sealed interface RequestEvent {
   }
 
   /**
-   * * A slot of this grant was given to a document, or an entry of this batch was signed.
+   * A slot of this grant was given to a document, or an entry of this batch was signed.
    *
    * @param document identifies what the slot is for
    */

@@ -75,20 +75,26 @@ final class Entries {
   }
 
   /**
-   * Returns the rows of an ended request: its own, or for a signed slice one for each entry.
+   * Returns the rows of a request: its own, or for a slice one for each entry.
    *
    * @param own the result of {@link #of}
    */
   static List<HistoryEntry> rows(HistoryEntry own, List<RequestEvent> events) {
-    Optional<RequestEvent.Sliced> sliced = all(events, RequestEvent.Sliced.class).findFirst();
-    if (sliced.isEmpty() || !(events.getLast() instanceof RequestEvent.Signed signed)) {
+    List<SigningRequest> entries =
+        all(events, RequestEvent.Sliced.class)
+            .flatMap(one -> one.slice().entries().stream())
+            .toList();
+    if (entries.isEmpty()) {
       return List.of(own);
     }
-    List<SigningRequest> entries = sliced.get().slice().entries();
     List<Octets> signatures =
-        signed.signature().split(signed.signature().length() / entries.size());
+        events.getLast() instanceof RequestEvent.Signed signed
+            ? signed.signature().split(signed.signature().length() / entries.size())
+            : List.of();
     return IntStream.range(0, entries.size())
-        .mapToObj(i -> own.ofEntry(entries.get(i), signatures.get(i)))
+        .mapToObj(i ->
+            own.ofEntry(
+                entries.get(i), signatures.isEmpty() ? null : signatures.get(i).sha256().hex()))
         .toList();
   }
 

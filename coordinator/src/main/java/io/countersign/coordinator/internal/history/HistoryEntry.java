@@ -9,7 +9,6 @@ import io.countersign.protocol.evidence.internal.form.MayLack;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.internal.subject.NamedFile;
-import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param file stored only if the request has a subject
  * @param underKind {@code batch} or {@code grant}, if it uses one; not stored before 0.6.0
  * @param signatureSha256 of a signed request; not stored before 0.6.0
- * @param slice for an entry of a batch that was signed in a slice, the id of that request
+ * @param slice for an entry of a batch that was asked for in a slice, the id of that request
  */
 @MayLack({"title", "file", "underKind", "signatureSha256", "slice"})
 public record HistoryEntry(
@@ -129,8 +128,8 @@ public record HistoryEntry(
         slice);
   }
 
-  /** Returns the row of one entry, from that of its signed slice. */
-  HistoryEntry ofEntry(SigningRequest entry, Octets signature) {
+  /** Returns the row of one entry, from that of its slice. */
+  HistoryEntry ofEntry(SigningRequest entry, @Nullable String ownSignatureSha256) {
     return new HistoryEntry(
         Slice.id(entry).hex(),
         state,
@@ -152,7 +151,7 @@ public record HistoryEntry(
         null,
         NamedFile.stated(entry).orElse(null),
         underKind,
-        signature.sha256().hex(),
+        ownSignatureSha256,
         id);
   }
 

@@ -151,7 +151,11 @@ final class HistoryIndexer {
     for (EventSource.Event ending : part.events()) {
       String id = ending.persistenceId().substring(RequestDirectory.PREFIX.length());
       long ended = Entries.endOf(decoded(ending));
-      if (store.find(id, ended, ended).isEmpty()) {
+      // A row of the same id may be that of an entry whose slice has failed.
+      if (store
+          .find(id, ended, ended)
+          .filter(row -> row.entry().journalId().equals(id))
+          .isEmpty()) {
         List<RequestEvent> events = events(source, id);
         // Without events it was archived just now, and the next call reads that archive.
         if (!events.isEmpty()) {

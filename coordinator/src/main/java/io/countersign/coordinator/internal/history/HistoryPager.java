@@ -5,11 +5,13 @@ import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.protocol.internal.subject.NamedFile;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -25,10 +27,10 @@ public final class HistoryPager {
   /** The entries of open requests, each valid as long as its view is the same. */
   private final Map<String, Open> open = new HashMap<>();
 
-  private record Open(RequestView view, HistoryEntry entry, List<NamedFile> listed) {
+  private record Open(RequestView view, List<HistoryEntry> rows, List<NamedFile> listed) {
     /** The entries of a batch become requests only after its approval. */
     boolean listsMatch(Call call) {
-      return listed.stream().anyMatch(file -> call.matches(entry.with(null, file)));
+      return listed.stream().anyMatch(file -> call.matches(rows.getFirst().with(null, file)));
     }
   }
 
@@ -121,12 +123,14 @@ public final class HistoryPager {
     List<RequestView> waiting = views.stream().filter(view -> !view.over()).toList();
     open.keySet().retainAll(waiting.stream().map(RequestView::id).collect(Collectors.toSet()));
     long top = store.size();
+    Predicate<HistoryEntry> unseen = _ -> true;
     Matcher cursor = CURSOR.matcher(call.after());
     if (cursor.matches()) {
       long time = Long.parseLong(cursor.group(2));
       String id = cursor.group(3);
       if (cursor.group(1).equals("o")) {
-        waiting = waiting.stream().filter(view -> follows(view, time, id)).toList();
+        waiting = waiting.stream().filter(view -> view.accepted() <= time).toList();
+        unseen = row -> row.accepted() < time || row.id().compareTo(id) > 0;
       } else {
         Optional<HistoryStore.Row> last =
             store.find(id, time, time).filter(row -> call.matches(history.shown(row.entry())));
@@ -137,7 +141,7 @@ public final class HistoryPager {
         top = last.get().number();
       }
     }
-    List<HistoryEntry> found = ofOpen(history, waiting, call);
+    List<HistoryEntry> found = ofOpen(history, waiting, unseen, call);
     List<Terms.AnyOf> terms = new ArrayList<>(call.query().terms());
     terms.addAll(call.sight().terms);
     var search = new HistoryStore.Search(terms, call.query().since(), call.query().until());
@@ -154,35 +158,46 @@ public final class HistoryPager {
             : new HistoryPage(found, ""));
   }
 
-  private static boolean follows(RequestView view, long accepted, String id) {
-    return view.accepted() == accepted ? view.id().compareTo(id) > 0 : view.accepted() < accepted;
-  }
-
   private static String cursor(HistoryEntry entry) {
     return (entry.ended() == 0 ? "o" : "e") + entry.time() + "-" + entry.id();
   }
 
-  /** Returns up to one more than the limit. */
-  private List<HistoryEntry> ofOpen(HistoryIndexer history, List<RequestView> views, Call call)
+  /**
+   * Returns up to one more than the limit. The rows of one second are in the order of their ids.
+   */
+  private List<HistoryEntry> ofOpen(
+      HistoryIndexer history, List<RequestView> views, Predicate<HistoryEntry> unseen, Call call)
       throws IOException {
     List<HistoryEntry> found = new ArrayList<>();
     for (RequestView view : views) {
-      if (found.size() > call.limit()) {
+      if (found.size() > call.limit() && view.accepted() < found.getLast().accepted()) {
         break;
       }
       if (call.sight().sees.test(view.key(), view.requester()) && call.query().admits(view)) {
-        Optional<HistoryEntry> entry =
-            entry(history, view)
-                .filter(one -> call.matches(history.shown(one.entry())) || one.listsMatch(call))
-                .map(one -> history.shown(one.entry()));
+        List<HistoryEntry> rows =
+            entry(history, view).stream()
+                .flatMap(one ->
+                    one.rows().stream()
+                        .filter(unseen)
+                        .map(history::shown)
+                        .filter(row -> call.matches(row) || one.listsMatch(call)))
+                .toList();
         // If it has just ended, the store may have it already.
-        if (entry.isPresent()
-            && history.store().find(view.id(), view.accepted(), Long.MAX_VALUE).isEmpty()) {
-          found.add(entry.get());
+        if (!rows.isEmpty()
+            && history
+                .store()
+                .find(view.id(), view.accepted(), Long.MAX_VALUE)
+                .filter(row -> row.entry().journalId().equals(view.id()))
+                .isEmpty()) {
+          found.addAll(rows);
         }
       }
     }
-    return found;
+    found.sort(
+        Comparator.comparingLong(HistoryEntry::accepted)
+            .reversed()
+            .thenComparing(HistoryEntry::id));
+    return new ArrayList<>(found.subList(0, Math.min(found.size(), call.limit() + 1)));
   }
 
   private Optional<Open> entry(HistoryIndexer history, RequestView view) throws IOException {
@@ -196,7 +211,9 @@ public final class HistoryPager {
       }
       known =
           new Open(
-              view, HistoryIndexer.entry(view.id(), events, view.state()), Entries.listed(events));
+              view,
+              Entries.rows(HistoryIndexer.entry(view.id(), events, view.state()), events),
+              Entries.listed(events));
       open.put(view.id(), known);
     }
     return Optional.of(known);

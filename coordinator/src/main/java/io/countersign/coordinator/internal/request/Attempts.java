@@ -166,6 +166,11 @@ final class Attempts {
       fail(step, "an Ed25519 attempt is not resumed", List.of(), List.of());
       return;
     }
+    if (step.resolved().slice().isPresent()) {
+      // A signer has one proof for an attempt, which may be for another entry than is wrong now.
+      fail(step, "the attempt of a slice is not resumed", List.of(), List.of());
+      return;
+    }
     begin(step);
   }
 

@@ -68,7 +68,8 @@ class EventSerializerIT {
     SAMPLES.put("signed/3", signed("{\"n\":7}", "m.n.o"));
     SAMPLES.put(
         "covered/1", new RequestEvent.Covered("p.q.r", Octets.ofHex("00ff"), 2, 1795254007));
-    SAMPLES.put("sliced/1", new RequestEvent.Sliced(List.of(Octets.ofHex("7b7d")), 1795254007)); SAMPLES.put("slot-used/1", new RequestEvent.SlotUsed(2, "2", 1795254007));
+    SAMPLES.put("sliced/1", new RequestEvent.Sliced(List.of(Octets.ofHex("7b7d")), 1795254007));
+    SAMPLES.put("slot-used/1", new RequestEvent.SlotUsed(2, "2", 1795254007));
     SAMPLES.put("mandate-ended/1", new RequestEvent.MandateEnded("s.t.u", 1795254007));
     SAMPLES.put(
         "answer-given/1", new RequestEvent.AnswerGiven("amber", "ada", A, B, A, 1795254007));

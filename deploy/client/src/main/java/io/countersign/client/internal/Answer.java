@@ -15,7 +15,7 @@ import java.util.Optional;
  *
  * @param signature unverified, and empty unless the request is signed
  * @param json the whole answer
- * @param slice for an entry of a batch that was signed in a slice, its place there
+ * @param slice for an entry of a batch that was asked for in a slice, its place there
  */
 public record Answer(RequestStatus status, Octets signature, Octets json, Optional<InSlice> slice) {
   /** The id of a slice's order, and an entry's slot in the batch. */

@@ -24,8 +24,9 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 
 /**
- * Has the entries of an approved batch signed, in slices where they allow it. If a slice is
- * refused, its entries are sent alone: each then gets its own signature, or its own reason.
+ * Has the entries of an approved batch signed, in slices where they allow it. If the coordinator or
+ * the devices refuse a slice, its entries are sent alone: each then gets its own signature, or its
+ * own reason.
  */
 final class BatchCollector {
   /** Single entries in progress. Nodes batch their messages and syncs only if there are many. */
@@ -41,6 +42,9 @@ final class BatchCollector {
 
   /** How often a slice's wait begins again while devices are signing it, or it is next in line. */
   private static final int EXTRA_WAITS = 8;
+
+  /** The start of the reason for a request that too many devices have refused. */
+  private static final String TOO_FEW_DEVICES = "fewer than ";
 
   private final RingAccess access;
   private final SignedRequest batch;
@@ -118,11 +122,21 @@ final class BatchCollector {
 
   private Answer signAlone(int slot) throws InterruptedException {
     Optional<Octets> document = items.restored(slot).toBeSigned().content();
-    Answer answer = send(entries.get(slot), document, slot);
-    if (!answer.status().hasEnded()) {
-      stalled = true;
+    try {
+      Answer answer = send(entries.get(slot), document, slot);
+      if (!answer.status().hasEnded()) {
+        stalled = true;
+      }
+      return answer;
+    } catch (ClientException e) {
+      requireRefusal(e);
+      ObjectNode refused =
+          view(approved)
+              .put("state", "refused")
+              .put("canSucceed", false)
+              .put("reason", e.getMessage());
+      return Answer.of(Json.write(describing(refused, entries.get(slot))));
     }
-    return answer;
   }
 
   private List<Answer> signSlice(List<Integer> slots) throws InterruptedException {
@@ -133,7 +147,13 @@ final class BatchCollector {
                 .flatMap(slot -> items.restored(slot).toBeSigned().content().stream())
                 .toList());
     List<SigningRequest> own = entries.subList(first, first + slots.size());
-    Answer answer = send(SlicePlan.order(batch, first, own, content), Optional.of(content), first);
+    Answer answer;
+    try {
+      answer = send(SlicePlan.order(batch, first, own, content), Optional.of(content), first);
+    } catch (ClientException e) {
+      requireRefusal(e);
+      return List.of();
+    }
     for (int i = 0;
         i < EXTRA_WAITS
             && !stalled
@@ -144,9 +164,10 @@ final class BatchCollector {
     }
     if (!answer.status().hasEnded()) {
       stalled = true;
-      return Collections.nCopies(slots.size(), answer);
     }
-    return answer.isSigned() ? ofEntries(answer, slots) : List.of();
+    // A veto, a cancellation or an expiry holds for each entry.
+    boolean byDevices = answer.hasFailed() && answer.status().reason().startsWith(TOO_FEW_DEVICES);
+    return byDevices ? List.of() : ofEntries(answer, slots);
   }
 
   private Answer send(SigningRequest request, Optional<Octets> content, int slot)
@@ -154,25 +175,21 @@ final class BatchCollector {
     SignedRequest use = access.pending().sign(request);
     Duration left = Duration.between(Instant.now(), deadline);
     Duration wait = stalled ? Duration.ZERO : Collections.max(List.of(left, Submitter.ENTRY_WAIT));
-    try {
-      return access.submitter().sendEntry(use, content, batch.id().hex(), slot, wait);
-    } catch (ClientException e) {
-      if (e.status() != Refusals.STATUS) {
-        stalled = true;
-        throw e;
-      }
-      ObjectNode refused =
-          view(approved)
-              .put("state", "refused")
-              .put("canSucceed", false)
-              .put("reason", e.getMessage());
-      return Answer.of(Json.write(describing(refused, request)));
+    return access.submitter().sendEntry(use, content, batch.id().hex(), slot, wait);
+  }
+
+  /** Passes on any failure but the coordinator's refusal of this one request. */
+  private void requireRefusal(ClientException failure) {
+    if (failure.status() != Refusals.STATUS) {
+      stalled = true;
+      throw failure;
     }
   }
 
-  /** Splits the answer for a signed slice. Signatures of a wrong length verify under no key. */
+  /** Splits the answer for a slice. Signatures of a wrong length verify under no key. */
   private List<Answer> ofEntries(Answer slice, List<Integer> slots) {
     ObjectNode view = view(slice);
+    RequestStatus whole = slice.status();
     int length = slice.signature().length() / slots.size();
     List<Answer> answers = new ArrayList<>();
     for (int slot : slots) {
@@ -180,13 +197,18 @@ final class BatchCollector {
           slice.signature().range(answers.size() * length, (answers.size() + 1) * length);
       describing(view, entries.get(slot)).put("signature", signature.toByteArray());
       RequestStatus status =
-          new RequestStatus(view.get("id").asText(), slice.status().state(), "", "", true);
+          new RequestStatus(
+              view.get("id").asText(),
+              whole.state(),
+              whole.missing(),
+              whole.reason(),
+              whole.canSucceed());
       answers.add(
           new Answer(
               status,
               signature,
               Octets.of(Json.write(view)),
-              Optional.of(new Answer.InSlice(slice.status().id(), slot))));
+              Optional.of(new Answer.InSlice(whole.id(), slot))));
     }
     return answers;
   }

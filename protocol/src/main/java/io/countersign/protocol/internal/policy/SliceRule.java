@@ -39,7 +39,7 @@ public final class SliceRule {
       SigningRequest entry = slice.entries().get(i);
       Octets document = documents.get(i).orElse(null);
       Optional<String> objection =
-          takes(key, entry)
+          takes(key, entry) && isParallel(key, order.request())
               ? SigningRule.checkRequest(key, entry, document).map(SigningRule.Violation::detail)
               : Optional.of("a slice has only files that are signed in parallel mode");
       if (objection.isPresent()) {
@@ -53,7 +53,10 @@ public final class SliceRule {
 
   /** Certificates and CRLs have checks of their own, and a serial chain passes on one value. */
   public static boolean takes(Ring.KeySet key, SigningRequest entry) {
-    return RequestKind.of(entry).signsFiles()
-        && SigningModes.choose(key, entry).equals(Optional.of(SigningMode.PARALLEL));
+    return RequestKind.of(entry).signsFiles() && isParallel(key, entry);
+  }
+
+  private static boolean isParallel(Ring.KeySet key, SigningRequest request) {
+    return SigningModes.choose(key, request).equals(Optional.of(SigningMode.PARALLEL));
   }
 }

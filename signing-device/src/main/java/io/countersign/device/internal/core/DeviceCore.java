@@ -330,6 +330,10 @@ public final class DeviceCore {
                     use.orElseThrow().slot(),
                     checked.slice().map(Slice::lines).orElse(List.of())));
     requireNoVeto(ledger.vetoes(), prepare, slot);
+    checked
+        .slice()
+        .ifPresent(
+            slice -> slice.entries().stream().map(Slice::id).forEach(ledger.vetoes()::requireNone));
     Optional<Attempt> known = ledger.known(checked);
     if (known.isPresent()) {
       admit(checked, prepare);

@@ -37,7 +37,9 @@ final class VoteCheck {
           "need one vote of each signer " + attempt.plan().signers() + ", got " + voters);
     }
     for (Vote vote : votes) {
-      if (vote.device() == attempt.index() && vote.signature().equals(attempt.vote())) {
+      if (signatures == 1
+          && vote.device() == attempt.index()
+          && vote.signature().equals(attempt.vote())) {
         continue; // This device's own vote, unchanged.
       }
       Ring.Party voter = sessions.party(key, vote.device());

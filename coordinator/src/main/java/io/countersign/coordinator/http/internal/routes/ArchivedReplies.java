@@ -3,11 +3,13 @@ package io.countersign.coordinator.http.internal.routes;
 import io.countersign.coordinator.ArchivedRequest;
 import io.countersign.coordinator.CoordinatorCommand.NotFound;
 import io.countersign.coordinator.CoordinatorCommand.Reply;
+import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.http.HttpSetup;
 import io.countersign.coordinator.internal.history.HistoryEntry;
 import io.countersign.coordinator.internal.history.RequestHistory;
 import io.countersign.coordinator.internal.retention.ArchiveBatch;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +19,7 @@ import java.util.function.Supplier;
 
 /**
  * Answers from the history for a request that has no events of its own in the journal: one that is
- * archived, or an entry of a signed slice.
+ * archived, or an entry of a slice.
  *
  * @param disk the executor for blocking work
  */
@@ -63,10 +65,20 @@ record ArchivedReplies(HttpSetup setup, RequestHistory history, Executor disk) {
     return HistoryRoutes.available(history.ended(caller, signed.id().hex()))
         .thenComposeAsync(
             ended ->
-                ended.isEmpty()
-                    ? submit.get()
-                    : CompletableFuture.completedFuture(found(ended.get(), signed.id())),
+                ended
+                    .filter(one -> !isOfFailedSlice(one.entry(), signed))
+                    .map(one ->
+                        (CompletionStage<Reply>)
+                            CompletableFuture.completedFuture(found(one, signed.id())))
+                    .orElseGet(submit),
             disk);
+  }
+
+  /** Such an entry has had no request of its own, and may be asked for alone. */
+  private static boolean isOfFailedSlice(HistoryEntry row, SignedRequest asked) {
+    return row.slice() != null
+        && !Slice.isOrder(asked.request())
+        && !row.state().equals(RequestView.SIGNED);
   }
 
   private Reply found(RequestHistory.Ended ended, Octets id) {

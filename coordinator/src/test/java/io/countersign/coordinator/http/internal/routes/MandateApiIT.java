@@ -2,6 +2,7 @@ package io.countersign.coordinator.http.internal.routes;
 
 import static io.countersign.coordinator.http.internal.routes.ApiFixture.json;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.coordinator.MandateSamples;
@@ -19,14 +20,18 @@ import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.DeviceProtocol;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -137,11 +142,13 @@ class MandateApiIT {
         .containsExactlyElementsOf(
             Stream.of(3, 2, 1).map(slot -> MandateSamples.document(slot).sha256().hex()).toList());
 
-    // The batch learns of its signed entries a moment after the requester.
-    for (int i = 0; i < 300 && !slice(batch, 3, 3, 0).body().contains("mandate:slot-used"); i++) {
+    assertThat(slice(batch, 3, 3, 4).body()).contains("mandate:slot-used");
+    // The coordinator is busy until the batch has stored that the entry is signed.
+    for (int i = 0;
+        i < 300 && use(batch, 2, Map.of("mandate", id, "slot", 2)).statusCode() != 200;
+        i++) {
       Thread.sleep(100);
     }
-    assertThat(slice(batch, 3, 3, 4).body()).contains("mandate:slot-used");
     JsonNode alone = json(use(batch, 2, Map.of("mandate", id, "slot", 2)));
     assertThat(alone.get("signature")).isEqualTo(entry.get("signature"));
     assertThat(
@@ -154,6 +161,57 @@ class MandateApiIT {
                     "")
                 .body())
         .contains("mandate:slot-used");
+  }
+
+  @Test
+  void theEntriesOfAnOpenSliceAreInTheHistoryAndNoOtherRequestGetsThem() throws Exception {
+    Mandate batch = samples.batch(9);
+    String id = approved(batch);
+    Map<String, Object> fields = Map.of("mandate", id, "slot", 0);
+    SignedRequest order = samples.order(batch, 0, 0, 1, 2);
+    CountDownLatch checked = new CountDownLatch(1);
+    api.watch(message -> {
+      if (message instanceof DeviceProtocol.PrepareUse use
+          && use.prepare().request().equals(order.id())) {
+        assertThatCode(() -> checked.await(1, TimeUnit.MINUTES)).doesNotThrowAnyException();
+      }
+    });
+    try {
+      assertThat(
+              api.send(
+                      REQUESTS,
+                      MandateSamples.body(order, MandateSamples.content(0, 1, 2), fields),
+                      "")
+                  .statusCode())
+          .isEqualTo(202);
+
+      assertThat(slice(batch, 2, 2, 3).body()).contains("mandate:slot-used");
+      assertThat(use(batch, 1, Map.of("mandate", id, "slot", 1)).body())
+          .contains("another request has the same entry");
+      List<String> listed = new ArrayList<>();
+      String next = "";
+      do {
+        JsonNode page =
+            json(
+                api.send(
+                    REQUESTS + "/history?limit=2&text=" + order.id().hex() + "&after=" + next,
+                    "",
+                    ""));
+        page.get("requests").forEach(row -> listed.add(row.get("id").asText()));
+        next = page.get("next").asText();
+      } while (!next.isEmpty() && listed.size() < 9);
+      assertThat(listed)
+          .containsExactlyInAnyOrderElementsOf(
+              Stream.of(0, 1, 2).map(slot -> samples.use(batch, slot, slot).id().hex()).toList());
+      json(api.send(REQUESTS + "/" + order.id().hex() + "/cancel", "{}", ""));
+    } finally {
+      checked.countDown();
+      api.watch(message -> {});
+    }
+
+    assertThat(json(use(batch, 1, Map.of("mandate", id, "slot", 1))).get("state").asText())
+        .isEqualTo("signed");
+    assertThat(slice(batch, 1, 1, 2).body()).contains("mandate:slot-used");
   }
 
   @Test
