@@ -35,19 +35,19 @@ final class ApprovalCheck {
   private final Ring ring;
   private final SignedRequest request;
   private final Optional<SignedRequest> mandate;
-  private final SigningRequest asked;
+  private final List<SigningRequest> asked;
   private final Instant signedAt;
 
   /**
    * @param ring the configuration at the time of signing
-   * @param asked the request that was signed, which for a slice is an entry
+   * @param asked the request that was signed, or a slice's entries
    * @param mandate the batch or grant that was approved in place of the request
    * @param signedAt the time of signing
    */
   ApprovalCheck(
       Ring ring,
       SignedRequest request,
-      SigningRequest asked,
+      List<SigningRequest> asked,
       Optional<SignedRequest> mandate,
       Instant signedAt) {
     this.asked = asked;
@@ -68,7 +68,7 @@ final class ApprovalCheck {
   List<Approver> approved(Ring.Party device, List<String> approvals) {
     Quorum quorum =
         mandate
-            .map(parent -> Quorum.ofUse(ring, parent.request(), List.of(asked), device.name()))
+            .map(parent -> Quorum.ofUse(ring, parent.request(), asked, device.name()))
             .orElseGet(() -> Quorum.of(ring, request.request(), device.name()));
     Ring.Party approving = ring.party(quorum.approvingDevice()).orElseThrow();
     List<SignedApproval> valid = new ArrayList<>();

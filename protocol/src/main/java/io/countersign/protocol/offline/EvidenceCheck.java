@@ -214,7 +214,18 @@ public final class EvidenceCheck {
         slice
             .map(SliceCheck::attempt)
             .orElseGet(() -> new AttemptCheck(ring, key, request, file, grantSlot));
-    Map<String, List<Approver>> approvers = approvers(attempt.devices(), asked, mandate, then);
+    LimitRule.requireFormat(ring, key, asked, null);
+    Map<String, List<Approver>> approvers =
+        slice.isPresent()
+            ? slice
+                .get()
+                .approvers(() ->
+                    approvers(
+                        attempt.devices(),
+                        Slice.of(mandate.orElseThrow(), request.request()).entries(),
+                        mandate,
+                        then))
+            : approvers(attempt.devices(), List.of(asked), mandate, then);
     List<Findings.Device> devices = new ArrayList<>();
     approvers.forEach((device, its) ->
         devices.add(new Findings.Device(device, its.stream().map(Approver::name).toList())));
@@ -269,8 +280,10 @@ public final class EvidenceCheck {
 
   /** Returns the approvers of each device, in signing order. */
   private Map<String, List<Approver>> approvers(
-      List<Ring.Party> signers, SigningRequest asked, Optional<Mandate> mandate, Instant then) {
-    LimitRule.requireFormat(ring, key, asked, null);
+      List<Ring.Party> signers,
+      List<SigningRequest> asked,
+      Optional<Mandate> mandate,
+      Instant then) {
     ApprovalCheck approvals =
         new ApprovalCheck(ring, request, asked, mandate.map(Mandate::parent), then);
     Map<String, List<Approver>> devices = new LinkedHashMap<>();

@@ -47,6 +47,9 @@ public record Release(
   /** The entries of a slice share one statement. */
   private static final Memo<Stated, Release> VERIFIED = new Memo<>(16, Release::verify);
 
+  private static final Memo<String, Optional<List<String>>> REFUSALS =
+      new Memo<>(16, Release::readRefusals);
+
   private record Stated(String statement, Ring ring, long sequence) {}
 
   /** Returns the log entry's body. */
@@ -93,6 +96,10 @@ public record Release(
 
   /** Returns the refusals in a statement that {@link #verified} accepts, if it lists them. */
   static Optional<List<String>> refusals(String statement) {
+    return REFUSALS.of(statement);
+  }
+
+  private static Optional<List<String>> readRefusals(String statement) {
     LogRecord record = LineStatement.unverified(statement).record();
     return record.body().get(Refusals.FIELD) instanceof List
         ? Optional.of(record.texts(Refusals.FIELD))

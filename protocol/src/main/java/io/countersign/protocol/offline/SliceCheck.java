@@ -9,11 +9,15 @@ import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.Signature;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies what the evidence of all entries of a slice has in common: the devices' votes and
- * receipts. The latest results are cached, so a release costs these checks once for each slice.
+ * Verifies what the evidence of all entries of a slice has in common: the approvals, and the
+ * devices' votes and receipts. The latest results are cached, so a release costs these checks once
+ * for each slice.
  */
 final class SliceCheck {
   private static final Memo<Shared, SliceCheck> CHECKED = new Memo<>(16, SliceCheck::new);
@@ -21,8 +25,9 @@ final class SliceCheck {
   private final AttemptCheck attempt;
   private final List<Integer> slots;
   private final List<Octets> stated;
+  private @Nullable Map<String, List<EvidenceReport.Approver>> approvers;
 
-  /** The inputs of the check. The file has no records, batch or slot. */
+  /** The inputs of the check. The file has no records, list or slot. */
   private record Shared(
       Ring ring, long sequence, Ring.KeySet key, SignedRequest order, EvidenceFile file) {
     @Override
@@ -47,17 +52,26 @@ final class SliceCheck {
             file.type(),
             EvidenceFile.VERSION,
             List.of(),
-            "",
+            file.use().orElseThrow().parent(),
             file.attempt(),
             file.mode(),
             file.row(),
             file.signers(),
-            "");
+            file.log());
     return CHECKED.of(new Shared(ring, ring.sequence(), key, order, bare));
   }
 
   AttemptCheck attempt() {
     return attempt;
+  }
+
+  /** Returns the approvers who count for all entries, which the first caller finds. */
+  synchronized Map<String, List<EvidenceReport.Approver>> approvers(
+      Supplier<Map<String, List<EvidenceReport.Approver>>> check) {
+    if (approvers == null) {
+      approvers = check.get();
+    }
+    return approvers;
   }
 
   /** Verifies that a signature is the one that the devices made for the entry in a slot. */

@@ -320,12 +320,16 @@ class PeopleEvidenceIT {
     Instant last = Instant.ofEpochSecond(brief.expires() + SignedRequest.CLOCK_SKEW_SECONDS);
 
     assertThat(
-            new ApprovalCheck(ring, REQUEST, REQUEST.request(), Optional.empty(), last)
+            new ApprovalCheck(ring, REQUEST, List.of(REQUEST.request()), Optional.empty(), last)
                 .approved(device, given))
         .hasSize(2);
     assertThatThrownBy(() ->
             new ApprovalCheck(
-                    ring, REQUEST, REQUEST.request(), Optional.empty(), last.plusSeconds(1))
+                    ring,
+                    REQUEST,
+                    List.of(REQUEST.request()),
+                    Optional.empty(),
+                    last.plusSeconds(1))
                 .approved(device, given))
         .hasMessageContaining("approval:expired");
   }
@@ -360,7 +364,8 @@ class PeopleEvidenceIT {
                 List.of(
                     people.approve(ring, "ada", device, local, ""),
                     people.approve(ring, "bo", device, local, "")));
-    ApprovalCheck check = new ApprovalCheck(ring, local, local.request(), Optional.empty(), AT);
+    ApprovalCheck check =
+        new ApprovalCheck(ring, local, List.of(local.request()), Optional.empty(), AT);
     Ring.Party signer = ring.party("device-1").orElseThrow();
 
     assertThat(check.approved(signer, at.apply("device-3")))
