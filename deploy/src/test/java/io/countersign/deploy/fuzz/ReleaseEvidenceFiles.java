@@ -1,7 +1,7 @@
 package io.countersign.deploy.fuzz;
 
-import io.countersign.admin.internal.file.ReleaseEvidence;
-import io.countersign.admin.internal.file.SplitEvidence;
+import io.countersign.deploy.review.internal.evidence.ReleaseEvidence;
+import io.countersign.deploy.review.internal.evidence.SplitEvidence;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.offline.EvidenceFile;

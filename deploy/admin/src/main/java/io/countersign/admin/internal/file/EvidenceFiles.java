@@ -6,6 +6,8 @@ import io.countersign.admin.internal.file.VerificationException.Kind;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.deploy.review.internal.evidence.ReleaseEvidence;
+import io.countersign.deploy.review.internal.evidence.SplitEvidence;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.Subject;

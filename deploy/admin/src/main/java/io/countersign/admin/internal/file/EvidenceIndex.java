@@ -4,6 +4,8 @@ import io.countersign.admin.AdminException;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.format.FoundSignature;
 import io.countersign.client.internal.formats.FormatVerifier;
+import io.countersign.deploy.review.internal.evidence.ReleaseEvidence;
+import io.countersign.deploy.review.internal.evidence.SplitEvidence;
 import io.countersign.protocol.internal.subject.SignedPath;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;

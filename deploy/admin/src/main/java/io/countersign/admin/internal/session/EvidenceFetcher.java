@@ -2,8 +2,8 @@ package io.countersign.admin.internal.session;
 
 import io.countersign.admin.internal.file.EvidenceFiles;
 import io.countersign.admin.internal.file.EvidenceRecords;
-import io.countersign.admin.internal.file.SplitEvidence;
 import io.countersign.client.internal.Answer;
+import io.countersign.deploy.review.internal.evidence.SplitEvidence;
 import io.countersign.protocol.internal.record.TrustAnchor;
 import io.countersign.protocol.offline.EvidenceFile;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.countersign.admin.internal.signing;
 
 import io.countersign.admin.internal.file.OutputFile;
-import io.countersign.admin.internal.file.SplitEvidence;
 import io.countersign.client.internal.DocumentDigests;
+import io.countersign.deploy.review.internal.evidence.SplitEvidence;
 import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.internal.policy.ReleasePart;
 import java.io.IOException;

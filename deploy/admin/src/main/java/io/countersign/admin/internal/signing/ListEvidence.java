@@ -2,7 +2,7 @@ package io.countersign.admin.internal.signing;
 
 import io.countersign.admin.internal.file.EvidenceFiles;
 import io.countersign.admin.internal.file.EvidenceIndex;
-import io.countersign.admin.internal.file.SplitEvidence;
+import io.countersign.deploy.review.internal.evidence.SplitEvidence;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,8 @@ package io.countersign.admin.internal.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.deploy.review.internal.evidence.ReleaseEvidence;
+import io.countersign.deploy.review.internal.evidence.SplitEvidence;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.offline.EvidenceFile;

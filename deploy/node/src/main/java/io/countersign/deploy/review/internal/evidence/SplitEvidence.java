@@ -1,4 +1,4 @@
-package io.countersign.admin.internal.file;
+package io.countersign.deploy.review.internal.evidence;
 
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;

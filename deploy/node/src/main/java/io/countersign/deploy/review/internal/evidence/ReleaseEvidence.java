@@ -1,4 +1,4 @@
-package io.countersign.admin.internal.file;
+package io.countersign.deploy.review.internal.evidence;
 
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -342,7 +342,7 @@ public final class ReleaseEvidence {
   }
 
   /** Returns the digest of an entry's signature, or that its log line states, if it can be read. */
-  synchronized Optional<String> signatureSha256(String path) {
+  public synchronized Optional<String> signatureSha256(String path) {
     Entry entry = Objects.requireNonNull(entries.get(path));
     if (entry.signature().length() > 0) {
       return Optional.of(entry.signature().sha256().hex());
