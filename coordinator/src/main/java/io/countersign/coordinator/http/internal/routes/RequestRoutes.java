@@ -192,6 +192,7 @@ final class RequestRoutes {
     return asker
         .ask((ActorRef<CoordinatorCommand.Reply> replyTo) ->
             new CoordinatorCommand.Cancel(id, requester, replyTo))
+        .thenCompose(reply -> lookup.archives().orArchived(reply, requester))
         .thenApply(reply -> {
           if (reply instanceof CoordinatorCommand.NotTaken no) {
             throw Problem.refused(no.why(), Optional.of(id));

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The signature of an earlier request, which is verified against its evidence.
@@ -27,6 +28,10 @@ import java.util.Optional;
  * @param first the request's state when it was found
  */
 public record SignatureDownload(SigningSession session, String id, RequestView first) {
+  /** A view has no purpose, so a slice is known by its name. */
+  private static final Pattern SLICE_NAME =
+      Pattern.compile("entries \\d+ to \\d+ of batch [0-9a-f]{64}");
+
   /** Finds a request for a signature by its id, or a unique prefix. */
   public static SignatureDownload of(SigningSession session, String request)
       throws InterruptedException {
@@ -44,7 +49,13 @@ public record SignatureDownload(SigningSession session, String id, RequestView f
           "request "
               + id
               + " is a batch or grant, which has no signature itself: give the id of a request"
-              + " under it, from 'countersign status'");
+              + " under it, from 'countersign request list'");
+    }
+    if (SLICE_NAME.matcher(first.name()).matches()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "request %s is a slice of a batch, with a signature for each entry: give an entry's id, from 'countersign request list --text %s'"
+              .formatted(id, id));
     }
     return new SignatureDownload(session, id, first);
   }
