@@ -309,6 +309,26 @@ test('evidence is compared with its package', async () => {
   await look('evidence-package');
 });
 
+test('a release’s evidence shows its files and approvers, and finds a document’s entry', async () => {
+  const { name, alg, size, digest, subject } = rpm('widget.rpm');
+  const devices = [{ name: 'amber', approvals: [{ agent: 'ben', seen: 'matched' }] }];
+  const entry = { label: 'x/widget.rpm', path: 'x/widget.rpm', name, algorithm: alg, size, digest, file: subject };
+  const other = { ...entry, label: 'y/other.rpm', path: 'y/other.rpm', file: { ...subject, name: 'other.rpm', sha256: '0'.repeat(64) } };
+  ring.report = { good: true, release: { id: 'a'.repeat(32), requester: 'build', released: 2e9, batches: [{ key: 'release', devices, entries: [other, entry] }] } };
+  ring.entryReports = { [entry.label]: { good: true, size, digest, evidence: { name, key: 'release', algorithm: alg, file: subject, released: 2e9, devices } } };
+  await visit('evidence');
+  const give = (label, as, buffer) => page.getByLabel(label).setInputFiles({ name: as, mimeType: 'text/plain', buffer });
+  await give('Choose the evidence', 'signing.conf.evidence', Buffer.from('text'));
+  for (const text of ['the release is whole', 'y/other.rpm', 'Devices that signed with release', 'Compared with their own copy']) await sees(text);
+  await look('evidence-release');
+  await give('Choose the document', 'unknown.rpm', CHANGED_RPM);
+  await sees('This document is not in the release');
+  await give('Choose the document', 'widget.rpm', CHANGED_RPM);
+  await sees('This is not the signed document');
+  await give('Choose the document', 'renamed.rpm', RPM);
+  await sees('Confirmed by your copy');
+});
+
 test('a large file needs a copy although its hash is enclosed', async () => {
   await open(ring.ask('big.iso', 'a hash', { v: 3, subject: { name: 'big.iso', size: 6e7, sha256: sha256(''), format: 'openpgp', parameters: {} } }));
   await sees('first choose your copy');

@@ -56,7 +56,7 @@ export async function serve(ring) {
     '/api/store': (body) => sealed(ring, NODE, body, store),
     [`/api/host/${COORDINATOR}`]: (body) => sealed(ring, COORDINATOR, body, (target, posted) => ring.answer(target, posted)),
     '/api/review': (body) => ring.review(JSON.parse(body)),
-    '/api/evidence': () => ring.report,
+    '/api/evidence': (body) => ring.entryReports[JSON.parse(body).entry] ?? ring.report,
     ...Object.fromEntries(['certificates', 'ca-file', 'certificate-draft', 'revocation-draft'].map((name) => [`/api/${name}`, (body) => ring.ca.answer(name, JSON.parse(body))])),
     '/api/history': () => ring.history(),
   };

@@ -48,7 +48,11 @@ export class MockRing {
   signOuts = 0;
   /** As the coordinator lists them. */
   delegations = [];
-  /** The node's answer to any evidence. */
+  /** The node's answers to entries of a release's evidence, by label. */
+  entryReports = {};
+  /** Entries that were signed in a slice, each with the fields in which its row of the history differs from the slice's. */
+  sliced = [];
+  /** The node's answer to any other evidence. */
   report = null;
   /** Fills the overview's fields of free text, if set. */
   freeText = null;
@@ -299,6 +303,8 @@ export class MockRing {
       refusals: view.people.declined.map(({ agent, reason }) => ({ name: agent, by: [], text: reason })),
       job: view.requester === 'pipeline' ? { repository: 'acme/app', tag: 'v2.4.0' } : {}, approvals: view.people.approved.map((name) => ({ name, by: [], text: '', seen: this.requests.get(view.id)?.seen })),
     }));
+    const sliced = this.sliced.find((entry) => [entry.id, entry.slice].includes(id));
+    if (sliced) return { entry: { ...entries.find((entry) => entry.id === sliced.slice), ...sliced }, request: this.requests.get(sliced.slice).request, timeline: [] };
     if (id) return { entry: entries.find((entry) => entry.id === id), request: this.requests.get(id).request, timeline: this.overview(`/v1/overview/requests/${id}`).timeline };
     this.searched = Object.fromEntries(searchParams);
     const { state, after = 0 } = this.searched;
@@ -337,6 +343,7 @@ export class MockRing {
       };
     }
     if (area && !id) return { requests: this.views.slice(0, 50), total: this.requests.size, next: '' };
+    if (area && !this.requests.has(id)) return { status: 404, code: 'not-found', detail: 'no such request' };
     if (area) {
       const { view, steps: further = [] } = this.requests.get(id);
       const steps = [['accepted', 'build', [], ''], ['approved', 'ben', DEVICES, ''], ...further, ...texts.map((text) => ['refused', text, [text], text])];

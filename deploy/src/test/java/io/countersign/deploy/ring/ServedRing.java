@@ -9,6 +9,9 @@ import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.http.HttpSetup;
 import io.countersign.coordinator.http.internal.Request;
 import io.countersign.coordinator.http.internal.routes.ApiServer;
+import io.countersign.coordinator.internal.history.ChangeTitles;
+import io.countersign.coordinator.internal.history.RequestHistory;
+import io.countersign.coordinator.journal.SyncedJournal;
 import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.protocol.evidence.Ring;
@@ -70,6 +73,13 @@ final class ServedRing implements AutoCloseable {
             Set.of());
     ActorRef<RingOfActors.Message> ring = kit.spawn(RingOfActors.create(plan, events.ref()));
     events.expectMessageClass(RingOfActors.Ready.class, TIMEOUT);
+    RequestHistory.get(kit.system())
+        .follow(
+            new RequestHistory.Sources(
+                folder.resolve("journal"),
+                SyncedJournal.get(kit.system()).file().source(),
+                /* shared= */ false,
+                ChangeTitles.NONE));
     Path keystore = folder.resolve("tls.p12");
     Path passphrase = folder.resolve("passphrase");
     DurableFiles.create(keystore, made.keystore(TestRing.REQUESTER, "passphrase".toCharArray()));

@@ -1,4 +1,4 @@
-// Has the web server check an evidence file against the ring's records. The document is hashed in this page.
+// Has the web server check the evidence of a signature or a release against the ring's records. The document is hashed in this page.
 import { base64url } from '../core/bytes.js';
 import { TOO_LARGE } from '../core/channel.js';
 import { afterCode } from '../core/codes.js';
@@ -8,14 +8,18 @@ import { CallFailed } from '../core/errors.js';
 import { fileOf, plainName } from '../core/subject.js';
 import { dateTime, fill, h, safeText } from '../ui/dom.js';
 import { card, errorNotice, facts, notice, pageHead, table } from '../ui/parts.js';
-import { commentsCard, jobCard, says } from './context.js';
-import { decoded, sentence, sizeOf } from './document.js';
-import { fileCard } from './file.js';
+import { commentsCard, jobCard, jobFacts, says } from './context.js';
+import { decoded, folded, sentence, sizeOf } from './document.js';
+import { fileCard, fileLine } from './file.js';
 import { seenFacts } from './seen.js';
 
 const MAX_EVIDENCE = 8 << 20;
 /** A smaller document is sent along, so that the server can check its type. */
 const MAX_CONTENT = 1 << 20;
+/** A release of more files lists them folded. */
+const MAX_UNFOLDED = 20;
+/** The most entries of a release with which one document is compared. */
+const MAX_CANDIDATES = 16;
 
 /**
  * @typedef {{name: string, approvals: {agent: string, seen?: import('../core/seen.js').Seen, via?: {text: string}, comments?: Record<string, string>}[]}} Device
@@ -24,6 +28,10 @@ const MAX_CONTENT = 1 << 20;
  *   evidence: {file?: import('../core/subject.js').Subject, name: string, key: string, algorithm: string, requester: string,
  *   request: string, record: number, released: number, devices: Device[], note?: string, job?: Record<string, string>,
  *   under?: {kind: string, number: number, count: number, note?: string}}}} Report
+ * @typedef {{label: string, path: string, name: string, algorithm: string, size: number, digest: string, file?: import('../core/subject.js').Subject}} Entry
+ * @typedef {{id: string, after?: string, requester: string, note?: string, job?: Record<string, string>, released: number,
+ *   batches: {key: string, devices: Device[], entries: Entry[]}[]}} Release
+ * @typedef {Report | {good: true, release: Release}} Answer
  */
 
 /** @param {import('./routes.js').Visit} visit */
@@ -32,6 +40,24 @@ export function evidencePage({ session }) {
   /** @type {{evidence?: File, document?: File}} */
   const files = {};
   let turn = 0;
+  /** A release is checked once, since that takes seconds. @type {WeakMap<File, Answer>} */
+  const answers = new WeakMap();
+
+  /** Checks one signature's evidence with its document. @param {{evidence: string, entry?: string}} posted @param {Report} alone @param {File} document */
+  async function withDocument(posted, alone, document) {
+    if (!alone.good) return report(alone);
+    const finding = await compareInFormat(document, { ...alone, ...alone.evidence });
+    if (finding && (finding.verdict !== 'matches' || !(await isDocument(document, { ...alone, alg: alone.evidence.algorithm })))) return report(alone, finding);
+    return report(await session.post('/api/evidence', { ...posted, document: await describe(document) }), finding, true);
+  }
+
+  /** @param {string} evidence @param {Release} release @param {File} document */
+  async function inRelease(evidence, release, document) {
+    const entry = await entryOf(release, document);
+    if (!entry) return [notice('bad', 'This document is not in the release', 'No file of the release has its content or its name.'), releaseCards(release)];
+    const posted = { evidence, entry: entry.label };
+    return [await withDocument(posted, await session.post('/api/evidence', posted), document), releaseCards(release)];
+  }
 
   async function check() {
     const mine = ++turn;
@@ -42,12 +68,15 @@ export function evidencePage({ session }) {
       if (evidence.size > MAX_EVIDENCE) return tooLarge(evidence);
       const text = decoded(new Uint8Array(await evidence.arrayBuffer()));
       if (!text) return notEvidence('It is empty, or not text.');
-      /** @type {Report} */
-      const alone = await session.post('/api/evidence', { evidence: text });
-      if (!document || !alone.good) return report(alone);
-      const finding = await compareInFormat(document, alone);
-      if (finding && (finding.verdict !== 'matches' || !(await isDocument(document, { ...alone, alg: alone.evidence.algorithm })))) return report(alone, finding);
-      return report(await session.post('/api/evidence', { evidence: text, document: await describe(document) }), finding, true);
+      /** @type {Answer} */
+      const alone = answers.get(evidence) ?? await session.post('/api/evidence', { evidence: text });
+      if ('release' in alone) {
+        answers.set(evidence, alone);
+        return document ? inRelease(text, alone.release, document)
+          : [notice('info', 'The evidence is valid, and the release is whole', 'Add a document to see whether it is one that was signed.'), releaseCards(alone.release)];
+      }
+      if (!alone.good && alone.check === 'evidence:size') return tooLarge(evidence);
+      return document ? withDocument({ evidence: text }, alone, document) : report(alone);
     };
     const shown = await ask().catch((error) => (error instanceof CallFailed && error.status === TOO_LARGE ? tooLarge(evidence) : errorNotice(error)));
     if (mine === turn) fill(result, shown);
@@ -86,7 +115,7 @@ export function evidencePage({ session }) {
 
 /** @param {File} file */
 const tooLarge = (file) => notice('bad', `This file is too large to check here: ${sizeOf(file.size)}`,
-  'If it is the document, choose it in the other field. If it is evidence, use ', h('code', {}, 'countersign verify --evidence'), '.');
+  'If it is the document, choose it in the other field. If it is evidence, use ', h('code', {}, 'countersign verify'), '.');
 
 /** @param {string} why */
 const notEvidence = (why) => notice('bad', 'This file is not evidence, or is damaged', h('p', {}, 'Is it the document or the signature? The name of an evidence file ends in .evidence.'),
@@ -117,8 +146,26 @@ async function describe(file) {
   return { size: file.size, digests, content };
 }
 
-/** Gives nothing if the request names no format: the server then checks the document. @param {File} copy @param {Report & {good: true}} found */
-function compareInFormat(copy, { size, digest, evidence: { name, algorithm, file } }) {
+/**
+ * Finds a document's entry: by its content, or else by its name, since a signed copy has other bytes than were approved.
+ * Without a match it returns an entry of that name, whose check then says what differs.
+ * @param {Release} release @param {File} document
+ */
+async function entryOf({ batches }, document) {
+  const all = batches.flatMap(({ entries }) => entries);
+  const sha256 = await hashFile(document, 'SHA-256');
+  const named = all.filter(({ name, file }) => (file?.name ?? plainName(name)).normalize() === document.name.normalize());
+  for (const entry of [...named, ...all]) {
+    if (entry.file?.sha256 ? entry.file.sha256 === sha256 : await isDocument(document, { ...entry, alg: entry.algorithm })) return entry;
+  }
+  for (const entry of named.slice(0, MAX_CANDIDATES)) {
+    if ((await compareInFormat(document, entry))?.verdict === 'matches') return entry;
+  }
+  return named.at(0);
+}
+
+/** Gives nothing if the request names no format: the server then checks the document. @param {File} copy @param {Omit<Entry, 'label' | 'path'>} signed */
+function compareInFormat(copy, { size, digest, name, algorithm, file }) {
   const subject = file?.format && file.sha256 ? file : undefined;
   if (['', 'raw'].includes(fileOf({ name, subject }).format)) return undefined;
   return compareSigned(copy, { name, purpose: 'document', alg: algorithm, size, digest, subject, form: 'content', content: null, spki: '', fingerprints: null });
@@ -129,8 +176,6 @@ function report(found, finding, given = Boolean(finding)) {
   if (finding?.verdict === 'differs') return notice('bad', 'This is not the signed document', safeText(sentence(finding.why ?? '')));
   if (!found.good) return failure(found);
   const { name, key, algorithm, requester, request, record, released, devices, under, note } = found.evidence;
-  const comments = new Map(devices.flatMap((device) => device.approvals).flatMap((one) => Object.entries(one.comments ?? {}))
-    .map(([author, text]) => [`${author} ${text}`, { author, text }]));
   return [
     verdict(found.documentChecked || finding?.verdict === 'matches', given),
     unseenNotice(under?.kind),
@@ -143,8 +188,28 @@ function report(found, finding, given = Boolean(finding)) {
       under?.note && [`Note on the ${under.kind}`, says({ author: requester, text: under.note })],
       ['Request', h('code', {}, request)], ['Record', record],
     ])),
-    jobCard(found.evidence.job), commentsCard([...comments.values()]),
+    jobCard(found.evidence.job), commentsCard(commentsOf(devices)),
     card('Devices that signed', signersTable(devices, under?.kind)),
+  ];
+}
+
+/** Returns each comment once, although its author signed it for every device. @param {Device[]} devices */
+const commentsOf = (devices) => [...new Map(devices.flatMap((device) => device.approvals).flatMap((one) => Object.entries(one.comments ?? {}))
+  .map(([author, text]) => [`${author} ${text}`, { author, text }])).values()];
+
+/** @param {Release} release */
+function releaseCards({ id, after, requester, note, job, released, batches }) {
+  const rows = batches.flatMap(({ key, entries }) => entries.map(({ path, file }) =>
+    [[safeText(path), fileLine(file)], h('span', { class: 'whole' }, key)]));
+  const files = table('Files of the release', ['File', 'Key'], rows);
+  return [
+    card('Release', facts([
+      ['Signatures', rows.length], ['Requester', requester], ['Released', dateTime(released)], note && ['Note', says({ author: requester, text: note })],
+      ['Id', h('code', {}, id)], after && ['Follows the release', h('code', {}, after)], ...jobFacts(job),
+    ])),
+    commentsCard(commentsOf(batches.flatMap(({ devices }) => devices))),
+    batches.map(({ key, devices }) => card(`Devices that signed with ${key}`, signersTable(devices))),
+    card('Files of the release', rows.length > MAX_UNFOLDED ? folded(`Show all ${rows.length}`, files) : files),
   ];
 }
 
@@ -157,7 +222,7 @@ export function signersTable(devices, kind) {
   const approvers = ({ approvals }) => approvals.map(({ agent, via, seen }) => ({ name: via?.text ?? agent, seen }));
   const seen = seenFacts(devices.flatMap(approvers));
   return [
-    table('Devices that signed', ['Device', kind === 'grant' ? 'Grant approved by' : 'Approved by'], devices.map((device) => [device.name, safeText(approvers(device).map(({ name }) => name).join('; '))])),
+    table('Devices that signed', ['Device', kind === 'grant' ? 'Grant approved by' : 'Approved by'], devices.map((device) => [device.name, safeText([...new Set(approvers(device).map(({ name }) => name))].join('; '))])),
     seen.some(Boolean) && facts(seen),
   ];
 }

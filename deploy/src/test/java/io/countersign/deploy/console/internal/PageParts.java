@@ -13,6 +13,7 @@ import io.countersign.protocol.testing.TestEvidence;
 import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -94,6 +95,19 @@ public final class PageParts {
         Map.of("evidence", text, "document", document, "signature", signature),
         Map.of("evidence", file, "signature", signature),
         Map.of("evidence", underGrant()));
+  }
+
+  /** Returns the console's answer to a body of {@code /api/evidence}. */
+  public static JsonNode checkEvidence(TestRing ring, Object body)
+      throws IOException, InterruptedException {
+    var records =
+        new VerifiedRecords(ring.pin(), (from, _) -> from == 0 ? List.of(ring.text()) : List.of());
+    byte[] reply =
+        new Rendering(records, 1 << 20)
+            .evidence(call(Json.write(body)), new FormatKeys((_, _) -> new byte[0]))
+            .body()
+            .toByteArray();
+    return Json.read("reply", reply, JsonNode.class);
   }
 
   /** Turns an input's evidence into text, with the ring's record. */

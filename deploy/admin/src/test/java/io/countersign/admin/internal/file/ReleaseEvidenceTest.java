@@ -9,12 +9,19 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +49,7 @@ class ReleaseEvidenceTest {
             0,
             List.of(signer),
             "line")
-        .under(new Use("the-batch", Octets.ofHex("ffffff"), slot));
+        .under(new Use("the-batch", Octets.of("the-list".getBytes(StandardCharsets.UTF_8)), slot));
   }
 
   private static String text() {
@@ -52,10 +59,40 @@ class ReleaseEvidenceTest {
     return new String(release.octets(), StandardCharsets.UTF_8);
   }
 
+  /** Returns the file with its lines inflated. */
+  private static String plain() throws IOException {
+    List<String> lines = text().lines().toList();
+    byte[] deflated = Base64.getDecoder().decode(lines.get(1));
+    try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(deflated))) {
+      return lines.get(0) + "\n" + new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  private static byte[] packed(String plain) throws IOException {
+    String[] parts = plain.split("\n", 2);
+    ByteArrayOutputStream deflated = new ByteArrayOutputStream();
+    try (OutputStream out = new DeflaterOutputStream(deflated)) {
+      out.write(parts[1].getBytes(StandardCharsets.UTF_8));
+    }
+    return (parts[0] + "\n" + Base64.getEncoder().encodeToString(deflated.toByteArray()) + "\n")
+        .getBytes(StandardCharsets.UTF_8);
+  }
+
   @Test
-  void sharedPartsAreStoredOnce() {
-    for (String shared : List.of("first-record", "by-ada", "job-token", "the-batch", "////")) {
-      assertThat(text()).containsOnlyOnce(shared);
+  void aFileThatIsCutShortOrInflatesTooFarIsRefused() throws IOException {
+    byte[] cut =
+        (text().substring(0, text().length() - 41) + "\n").getBytes(StandardCharsets.UTF_8);
+    assertThatThrownBy(() -> ReleaseEvidence.parse(cut)).hasMessageContaining("cut short");
+    byte[] large = packed(plain().replace("first-record", "r".repeat(1 << 20)));
+    assertThat(ReleaseEvidence.parse(large, 2 << 20).paths()).hasSize(2);
+    assertThatThrownBy(() -> ReleaseEvidence.parse(large, 1 << 20))
+        .hasMessage("evidence:size: the file holds over 1 MiB");
+  }
+
+  @Test
+  void sharedPartsAreStoredOnce() throws IOException {
+    for (String shared : List.of("first-record", "by-ada", "job-token", "the-batch", "the-list")) {
+      assertThat(plain()).containsOnlyOnce(shared);
     }
   }
 
@@ -75,18 +112,19 @@ class ReleaseEvidenceTest {
 
   @ParameterizedTest
   @CsvSource({
-    "v\":1,v\":2,version 2",
+    "v\":2,v\":3,version 3",
+    "v\":2,v\":1,wrong header",
     "entries\":2,entries\":3,cut short",
     "entries\":2,entries\":1,after its last",
-    "entries\":2,entries\":4001,wrong header",
+    "entries\":2,entries\":16001,wrong header",
     "records\":1,records\":3,lacks a record",
     "batch\":0,batch\":-1,lacks a shared",
     "x/a.sig,a.sig,twice",
-    "////,!,not base64",
+    "attempt\":0,attempt\":2,lacks an attempt",
     "the-batch,a~b,damaged request"
   })
-  void damageIsNamed(String good, String bad, String cause) {
-    byte[] bytes = text().replace(good, bad).getBytes(StandardCharsets.UTF_8);
+  void damageIsNamed(String good, String bad, String cause) throws IOException {
+    byte[] bytes = packed(plain().replace(good, bad));
     assertThatThrownBy(() -> ReleaseEvidence.parse(bytes).get("a.sig"))
         .isInstanceOf(EvidenceException.class)
         .hasMessageContaining(cause);

@@ -17,6 +17,8 @@ import io.countersign.deploy.review.internal.evidence.EvidenceLimits;
 import io.countersign.deploy.review.internal.evidence.EvidenceScope;
 import io.countersign.deploy.review.internal.evidence.EvidenceText;
 import io.countersign.deploy.review.internal.evidence.EvidenceView;
+import io.countersign.deploy.review.internal.evidence.ReleaseEvidence;
+import io.countersign.deploy.review.internal.evidence.ReleaseView;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
@@ -54,6 +56,9 @@ record Rendering(VerifiedRecords records, int maxBytes) {
   private static final long RECORDS = 50;
   private static final long MOST_RECORDS = 200;
 
+  /** A release's evidence may inflate to this many times {@link #maxBytes}. */
+  private static final int MOST_INFLATION = 4;
+
   /**
    * @param attachments the hashes of texts that the page must fetch, and post with a second call
    * @param copyMatches true if the posted copy is a CSR for the certificate's key
@@ -87,6 +92,8 @@ record Rendering(VerifiedRecords records, int maxBytes) {
       List<String> lines,
       EvidenceView evidence,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable EvidenceSignature signature) {}
+
+  private record GoodRelease(boolean good, ReleaseView release) {}
 
   private record Bad(boolean good, String check, String detail) {}
 
@@ -207,14 +214,29 @@ record Rendering(VerifiedRecords records, int maxBytes) {
     return Reply.json(new Listing(ring, all.size() - 1L, part));
   }
 
+  /**
+   * Checks the evidence of one signature, or of a whole release. With {@code entry}, it checks only
+   * the signature that has this label in the release.
+   */
   Reply evidence(WebRoute.Call call, FormatKeys keys) throws IOException, InterruptedException {
     Octets pin = records.ring(call).genesis();
     Posted posted = Posted.of(call.body().read());
     String text = MarkedText.withoutMark(posted.text("evidence")).strip() + "\n";
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     Optional<Posted> document = posted.part("document");
     Optional<Octets> signature = posted.optionalBytes("signature");
     try {
-      EvidenceFile file = EvidenceFile.parse(text.getBytes(StandardCharsets.UTF_8));
+      EvidenceFile file;
+      if (EvidenceFile.isOfRelease(bytes)) {
+        ReleaseEvidence release = ReleaseEvidence.parse(bytes, MOST_INFLATION * maxBytes);
+        if (!posted.object().has("entry")) {
+          return Reply.json(
+              new GoodRelease(true, ReleaseView.verified(release, TrustAnchor.of(pin))));
+        }
+        file = release.get(posted.text("entry")).whole();
+      } else {
+        file = EvidenceFile.parse(bytes);
+      }
       EvidenceReport report = EvidenceCheck.report(file, pin);
       SigningRequest asked = report.findings().request();
       if (document.isPresent() || signature.isPresent()) {

@@ -139,6 +139,15 @@ public final class ReleaseEvidence {
    *     is cut short
    */
   public static ReleaseEvidence parse(byte[] bytes) {
+    return parse(bytes, EvidenceFile.MAX_OCTETS);
+  }
+
+  /**
+   * Parses a file within a smaller bound of memory.
+   *
+   * @throws EvidenceException also {@code evidence:size} if it inflates to over {@code maxBytes}
+   */
+  public static ReleaseEvidence parse(byte[] bytes, int maxBytes) {
     require(bytes.length <= EvidenceFile.MAX_OCTETS, "has over 64 MiB");
     require(EvidenceFile.isOfRelease(bytes), "is not the evidence of a release");
     Lines lines = new Lines(bytes);
@@ -152,7 +161,7 @@ public final class ReleaseEvidence {
             && within(attempts, MAX_ENTRIES)
             && within(header.entries(), MAX_ENTRIES),
         "has a wrong header");
-    Lines body = header.v() == 1 ? lines : lines.inflated();
+    Lines body = header.v() == 1 ? lines : lines.inflated(maxBytes);
     ReleaseEvidence all = new ReleaseEvidence();
     all.listsInBase64 = header.v() == 1;
     for (int i = 0; i < header.records() + header.texts(); i++) {
@@ -187,7 +196,7 @@ public final class ReleaseEvidence {
     }
 
     /** Returns the lines that the rest of the file holds. */
-    Lines inflated() {
+    Lines inflated(int maxBytes) {
       String rest =
           new String(
               bytes,
@@ -197,8 +206,11 @@ public final class ReleaseEvidence {
       try (InputStream in =
           new InflaterInputStream(
               new ByteArrayInputStream(Base64.getDecoder().decode(rest.strip())))) {
-        byte[] plain = in.readNBytes(EvidenceFile.MAX_OCTETS + 1);
-        require(plain.length <= EvidenceFile.MAX_OCTETS, "holds over 64 MiB");
+        byte[] plain = in.readNBytes(maxBytes + 1);
+        if (plain.length > maxBytes) {
+          throw new EvidenceException(
+              "evidence:size", "the file holds over " + (maxBytes >> 20) + " MiB");
+        }
         return new Lines(plain);
       } catch (EOFException e) {
         throw cutShort();

@@ -1,4 +1,4 @@
-/** Shows the verified evidence of a signature, as text and as JSON. */
+/** Reads and checks the evidence of a release, and shows verified evidence as text and JSON. */
 @NullMarked
 package io.countersign.deploy.review.internal.evidence;
 
