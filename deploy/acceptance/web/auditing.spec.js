@@ -89,6 +89,25 @@ test('an ended request shows its evidence, but not that of another, nor an alter
   await sees('Only the coordinator’s summary is left');
 });
 
+test('an entry that was signed in a slice is confirmed by its evidence', async () => {
+  const under = sha256('batch');
+  const { id: slice, view: { key, requester, algorithm } } = signed(ring.ask(`entries 1 to 2 of batch ${under}`, 'order', { purpose: 'slice' }));
+  const entry = { id: sha256('entry'), slice, under, underKind: 'batch', name: 'app.tar', digest: sha256('app'), size: 3 };
+  ring.sliced.push(entry);
+  Object.assign(ring.report, { digest: entry.digest, size: 3 });
+  Object.assign(ring.report.evidence, { request: entry.id, name: entry.name, key, requester, algorithm });
+  await visit(`timeline/${entry.id}`);
+  await sees('The evidence is valid');
+  await page.getByRole('link', { name: 'A slice of that batch' }).click();
+  await sees('Show its entries');
+  entry.name = 'harmless.tar';
+  await visit(`timeline/${entry.id}`);
+  await sees('the evidence of another request');
+  entry.under = sha256('another batch');
+  await visit(`timeline/${entry.id}`);
+  await sees('This request failed a check');
+});
+
 test('people are shown with their rights, and lead to their requests', async () => {
   await visit('people');
   assert.match(await page.getByRole('row', { name: /^ada/ }).innerText(), /Person.*release, swa.*amber, basalt.*Active/s);

@@ -9,9 +9,11 @@ import { plainName } from './subject.js';
  * @typedef {{name: string, by: string[], text: string, seen?: import('./seen.js').Seen}} Decision
  * @typedef {{id: string, state: string, accepted: number, ended: number, key: string, purpose: string, algorithm: string,
  *   requester: string, name: string, size: number, digest: string, note: string, job: Record<string, string>, under: string, underKind?: string,
- *   approvals: Decision[], refusals: Decision[], reason: string, title?: string, file?: import('./subject.js').Subject}} Entry unverified
+ *   approvals: Decision[], refusals: Decision[], reason: string, title?: string, file?: import('./subject.js').Subject, slice?: string}} Entry
+ *   unverified; `slice` is the id of the request that had this entry of a batch signed, together with others
  * @typedef {{time: number, what: string, who: string, devices: string[], detail: string}} Step
- * @typedef {{entry: Entry, request: string, timeline: Step[]}} Ended without request and timeline if its archive is gone
+ * @typedef {{entry: Entry, request: string, timeline: Step[]}} Ended
+ *   without request and timeline if its archive is gone; for an entry of a slice, both are the slice's
  * @typedef {Record<string, string>} Filters by the API's parameter
  */
 
@@ -45,18 +47,21 @@ export async function* pages(session, filters, signal) {
 }
 
 /**
- * Verifies an ended request under its own record, and that the coordinator's entry describes it.
+ * Verifies an ended request under its own record, and that the coordinator's entry describes it. For an entry of a slice, it
+ * returns the slice's request, which confirms only the key, the requester and the batch.
  * @param {Session} session @param {string} id @param {Ended} ended
  */
 export async function verified(session, id, { entry, request: text }) {
-  const signed = await verifyEnded(session.ring, id, text).catch(async (e) => {
+  const signed = await verifyEnded(session.ring, entry.slice ?? id, text).catch(async (e) => {
     if (!(e instanceof CheckFailed)) throw e;
     await session.refresh();
-    return verifyEnded(session.ring, id, text);
+    return verifyEnded(session.ring, entry.slice ?? id, text);
   });
   const { request } = signed;
   const fields = /** @type {const} */ (['name', 'key', 'purpose', 'digest', 'size', 'requester']);
-  const same = entry.id === id && entry.algorithm === request.alg && fields.every((one) => entry[one] === request[one]);
-  check(same, 'request:shown', "the coordinator's description differs from what the requester signed");
+  const same = entry.slice
+    ? request.purpose === 'slice' && request.name.endsWith(` of batch ${entry.under}`) && entry.key === request.key && entry.requester === request.requester
+    : entry.algorithm === request.alg && fields.every((one) => entry[one] === request[one]);
+  check(entry.id === id && same, 'request:shown', "the coordinator's description differs from what the requester signed");
   return signed;
 }

@@ -24,9 +24,10 @@ export function fileFacts({ name, size: bytes, sha256, format, parameters }) {
  * Returns a card with the file's details, or nothing if the request names no format.
  * @param {Subject | undefined} file
  * @param {boolean} [confirmed]
+ * @param {string} [source] says whose word it is, if that is not the requester's
  */
-export const fileCard = (file, confirmed) => file?.format && card(null,
-  h('div', { class: 'row between' }, h('h2', {}, 'File'), confirmed ? badge('Confirmed by your copy', 'ok') : badge('Stated by the requester', 'warn')),
+export const fileCard = (file, confirmed, source) => file?.format && card(null,
+  h('div', { class: 'row between' }, h('h2', {}, 'File'), confirmed ? badge('Confirmed by your copy', 'ok') : badge(source || 'Stated by the requester', 'warn')),
   fileFacts(file));
 
 /** Sums a file up for a list. @param {Subject | undefined} file */

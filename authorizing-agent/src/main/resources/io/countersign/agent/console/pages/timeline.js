@@ -14,7 +14,7 @@ import { signersTable, unseenNotice } from './evidence.js';
 import { fileCard } from './file.js';
 import { live } from './live.js';
 import { approvals, isOver, stateBadge } from './progress.js';
-import { backToRequests } from './requests.js';
+import { backToRequests, searchAddress } from './requests.js';
 import { seenFacts } from './seen.js';
 import { member } from './standing.js';
 
@@ -57,7 +57,10 @@ export async function timelinePage(visit) {
   const course = await overview(visit.session, `/requests/${id}`).catch(notFound);
   /** @type {Ended | null} */
   const ended = course && !isOver(course.view) ? null : await overview(visit.session, `/history/${id}`).catch(notFound);
-  if (ended) return endedPage(visit, id, ended, course?.view.culprits ?? []);
+  if (ended?.entry.slice === id) return slicePage(visit, id, ended, course?.view.culprits ?? []);
+  /** @type {Course | null} */
+  const signing = ended?.entry.slice ? await overview(visit.session, `/requests/${encodeURIComponent(ended.entry.slice)}`).catch(notFound) : course;
+  if (ended) return endedPage(visit, id, ended, signing?.view.culprits ?? []);
   return course ? livePage(visit, id, !isOver(course.view)) : missing();
 }
 
@@ -82,6 +85,19 @@ function livePage(visit, id, wasOpen) {
   ]);
 }
 
+/**
+ * A signed slice is in the history only as its entries, and the coordinator answers for it with one of them.
+ * @param {Visit} visit @param {string} id @param {Ended} ended @param {RequestView['culprits']} culprits
+ */
+const slicePage = ({ session: { ring } }, id, { entry, timeline }, culprits) => h('div', { class: 'stack' }, backToRequests(),
+  pageHead('A slice of a batch', [stateBadge(entry), ' Its entries were signed together, and each has its own signature and evidence.'],
+    h('a', { class: 'button', href: searchAddress({ text: id }) }, 'Show its entries')),
+  culpritNotices(culprits), claimCard(ring, entry, timeline));
+
+/** @param {Ring} ring @param {Entry} entry @param {Step[]} timeline */
+const claimCard = (ring, entry, timeline) => h('section', { class: 'card claim stack' }, h('h2', {}, 'The coordinator’s claim'), decisions(ring, entry),
+  timeline.length > 0 && h('ol', { class: 'timeline' }, timeline.map((step) => stepItem(ring, step, entry.accepted))));
+
 /** @param {Visit} visit @param {string} id @param {Ended} ended @param {RequestView['culprits']} culprits */
 async function endedPage(visit, id, ended, culprits) {
   const { entry, timeline } = ended;
@@ -94,7 +110,7 @@ async function endedPage(visit, id, ended, culprits) {
     return h('div', { class: 'stack' }, backToRequests(), pageHead('This request failed a check'),
       notice('bad', 'No record of the ring accepts what the coordinator sent: tell your administrator', safeText(sentence(error.message))));
   }
-  const file = signed ? fileOf(signed.request) : entry.file;
+  const file = signed && !entry.slice ? fileOf(signed.request) : entry.file;
   const ofFile = FILE_PURPOSES.includes(entry.purpose);
   const title = file && ofFile ? file.name : titleOf(entry);
   const reported = signed && title !== file?.name && [' · The coordinator’s title for ', safeText(entry.name)];
@@ -103,16 +119,18 @@ async function endedPage(visit, id, ended, culprits) {
     !signed && notice('warn', 'Only the coordinator’s summary is left here',
       'The request is in an archive that was taken from the coordinator’s journal directory. Its operator can put that back.'),
     h('div', { class: 'split' },
-      h('div', { class: 'stack' }, ofFile && fileCard(file), signed && entry.state === 'signed' && evidenceCard(visit, id, fileOf(signed.request).name),
+      h('div', { class: 'stack' }, ofFile && fileCard(file, false, entry.slice && 'Reported by the coordinator'),
+        signed && entry.state === 'signed' && evidenceCard(visit, entry, file?.name ?? plainName(entry.name)),
         card('Request', facts([
           ['Key', safeText(`${entry.key} (${entry.purpose}), ${entry.algorithm}`)], ['Asked by', safeText(entry.requester)], ['Signed bytes', sizeOf(entry.size)],
           [safeText(hashOf(entry.algorithm)), h('code', {}, safeText(entry.digest))], ['Id', h('code', {}, id)],
           entry.under && ['Made under', h('a', { href: `#/timeline/${encodeURIComponent(entry.under)}` }, safeText(`A ${entry.underKind ?? 'batch or grant'}`))],
+          entry.slice && ['Signed in', h('a', { href: `#/timeline/${encodeURIComponent(entry.slice)}` }, 'A slice of that batch')],
           !signed && entry.note && ['Note', safeText(entry.note)],
-        ]), signed && h('p', { class: 'muted small' }, `This page has verified the requester’s signature, under record ${signed.record} of the ring.`)),
+        ]), signed && h('p', { class: 'muted small' }, `This page has verified the requester’s signature, under record ${signed.record} of the ring.`,
+          entry.slice && ' That is for the slice: only the evidence shows that this entry is part of it.')),
         signed && noteCard(signed), jobCard(signed ? signed.job : entry.job), signed && linksCard(signed)),
-      h('section', { class: 'card claim stack' }, h('h2', {}, 'The coordinator’s claim'), decisions(ring, entry),
-        timeline.length > 0 && h('ol', { class: 'timeline' }, timeline.map((step) => stepItem(ring, step, entry.accepted))))));
+      claimCard(ring, entry, timeline)));
 }
 
 /** @param {Ring} ring @param {Entry} entry */
@@ -128,8 +146,9 @@ function decisions(ring, entry) {
   ]);
 }
 
-/** Fetches the evidence, and has the console's server check it. @param {Visit} visit @param {string} id @param {string} name the file's */
-function evidenceCard({ session, signal }, id, name) {
+/** Fetches the evidence, and has the console's server check it. @param {Visit} visit @param {Entry} entry @param {string} name the file's */
+function evidenceCard({ session, signal }, entry, name) {
+  const { id } = entry;
   /** @param {string} label @param {BlobPart} content @param {string} as */
   const download = (label, content, as) => button(label, () => save(new File([content], as, { type: 'application/octet-stream' }), signal));
   const body = h('div', { class: 'stack', 'aria-live': 'polite' }, h('p', { class: 'muted' }, 'Checking…'));
@@ -137,7 +156,7 @@ function evidenceCard({ session, signal }, id, name) {
     const { evidence } = await overview(session, `/history/${id}/evidence`);
     /** @type {import('./evidence.js').Report | Error} */
     const report = await session.post('/api/evidence', { evidence, withSignature: true }).catch((error) => error);
-    const verified = !(report instanceof Error) && report.good && report.evidence.request === id && report;
+    const verified = !(report instanceof Error) && report.good && isOf(report, entry) && report;
     const signature = verified && verified.signature;
     return [
       h('div', { class: 'row' },
@@ -145,19 +164,33 @@ function evidenceCard({ session, signal }, id, name) {
         verified ? download('Download the evidence', evidence, `${id}.evidence`) : download('Download the unverified file', evidence, `${id}.unverified`)),
       signature && !signature.whole && h('p', { class: 'muted small' },
         'The raw signature is of the signed bytes alone. The requester gets the finished file by repeating their command, or on their request’s page.'),
-      verdict(report, id),
+      verdict(report, entry),
     ];
   }
   load().catch(errorNotice).then((shown) => fill(body, shown));
   return card('Signature and evidence', body);
 }
 
-/** @param {import('./evidence.js').Report | Error} report @param {string} id */
-function verdict(report, id) {
+/** @param {import('../core/subject.js').Subject} [file] */
+const spelled = (file) => file && JSON.stringify([file.name, file.size, file.sha256, file.format, Object.entries(file.parameters).sort()]);
+
+/**
+ * Returns true if evidence is that of the entry. Nothing else confirms how the coordinator describes an entry of a slice.
+ * @param {import('./evidence.js').Report & {good: true}} report @param {Entry} entry
+ */
+function isOf({ digest, size, evidence }, entry) {
+  const fields = /** @type {const} */ (['name', 'key', 'algorithm', 'requester']);
+  const described = () => digest === entry.digest && size === entry.size && fields.every((one) => evidence[one] === entry[one]) &&
+    (!entry.file || spelled(entry.file) === spelled(evidence.file));
+  return evidence.request === entry.id && (!entry.slice || described());
+}
+
+/** @param {import('./evidence.js').Report | Error} report @param {Entry} entry */
+function verdict(report, entry) {
   if (report instanceof Error) return notice('warn', 'The console’s server could not check it', safeText(report.message));
   if (!report.good) return notice('bad', 'The evidence failed its check', safeText(sentence(afterCode(report.check, report.detail))));
-  const { request, record, devices, under } = report.evidence;
-  if (request !== id) return notice('bad', 'The coordinator sent the evidence of another request', 'Tell your administrator.');
+  const { record, devices, under } = report.evidence;
+  if (!isOf(report, entry)) return notice('bad', 'The coordinator sent the evidence of another request', 'Tell your administrator.');
   return [notice('ok', 'The evidence is valid', `The console’s server checked it under record ${record}, without the document.`), signersTable(devices, under?.kind)];
 }
 
