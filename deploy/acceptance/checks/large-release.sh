@@ -67,7 +67,6 @@ build() {
   cp -a dist rebuilt
   cat >signing.conf <<'END'
 from = dist
-one-evidence-file = true
 except = [ "**/vendor.dll", "**/*.sha1" ]
 sign = [
   { files = "maven/**/*.{jar,pom}", as = openpgp, key = maven }

@@ -22,7 +22,6 @@ equip_runner() {
   for file in to-commit/keys/{packages.asc,code.pem} vendor.pem; do send ada "$file" "$runner"; done
   on "user@$runner" 'cat >signing.conf' <<'END'
 from = dist
-one-evidence-file = true
 sign = [
   { files = "*.tar", as = openpgp, key = packages }
   { files = "*.bin", as = cms, key = code, certificate = code.pem }

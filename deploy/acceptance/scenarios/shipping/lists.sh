@@ -4,7 +4,7 @@ mkdir -p dist/{x86,arm}
 for arch in x86 arm; do echo "for $arch" >dist/$arch/app.tar; done
 echo theirs >dist/arm/vendor.tar
 cat >signing.conf <<END
-from = dist, one-evidence-file = true, except = "**/vendor.tar", console = "https://console.example.org"
+from = dist, except = "**/vendor.tar", console = "https://console.example.org"
 sign = [
   { files = "**/*.tar", as = openpgp, key = release }
   { files = "**/*.tar", as = minisign, key = ed }
@@ -67,7 +67,7 @@ must cs sign --list moved.conf --wait "$limit"
 moved=$(cut -d' ' -f1 evidence/moved.conf.release)
 must cs request download "$moved" --evidence
 must cs verify dist/arm/vendor.tar signed/arm/vendor.tar.sig --evidence "$moved.evidence" --require key=main
-for name in dist signed evidence; do mv $name/arm $name/riscv; done
+for name in dist signed; do mv $name/arm $name/riscv; done
 says 6 'approved under the path arm/vendor.tar' cs verify --list moved.conf
 
 # A revoked OpenPGP key signs nothing more, and its releases are not whole.

@@ -34,12 +34,17 @@ import io.countersign.client.internal.openpgp.CertificateEdits;
 import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.client.internal.openpgp.KeyCertification;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
+import io.countersign.deploy.review.internal.evidence.ReleaseEvidence;
+import io.countersign.deploy.review.internal.evidence.SplitEvidence;
 import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.internal.record.TrustAnchor;
 import io.countersign.protocol.thresholdrsa.FirstSignature;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +56,7 @@ import java.text.Normalizer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.Date;
 import java.util.List;
@@ -60,6 +66,8 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import java.util.zip.DeflaterInputStream;
+import java.util.zip.InflaterInputStream;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
@@ -183,22 +191,22 @@ class ListSigningIT {
     write("dist/b.txt", "one");
     assertFails(verify(list(RULES)), Kind.INCOMPLETE, "b.txt.sig is missing");
     Files.copy(folder.resolve("signed/a.txt.sig"), folder.resolve("signed/b.txt.sig"));
-    Files.copy(
-        folder.resolve("evidence/a.txt.sig.evidence"),
-        folder.resolve("evidence/b.txt.sig.evidence"));
     assertFails(verify(list(RULES)), Kind.ALTERED, "under the name a.txt");
   }
 
   @Test
   void aGoodSignatureOfAnotherReleaseIsRefused() throws Exception {
     sign(list(RULES));
-    Path evidence = folder.resolve("evidence/x/a.txt.sig.evidence");
-    byte[] earlier = Files.readAllBytes(evidence);
+    SplitEvidence earlier = EvidenceFiles.readRelease(oneFile()).get("x/a.txt.sig");
     write("dist/a.txt", "three");
     assertThatThrownBy(() -> sign(list(RULES))).hasMessageContaining("--force");
     sign(list(RULES), /* force= */ true);
     assertThat(verify(list(RULES)).failure()).isEmpty();
-    Files.write(evidence, earlier);
+    ReleaseEvidence stored = EvidenceFiles.readRelease(oneFile());
+    ReleaseEvidence mixed = new ReleaseEvidence();
+    stored.paths().forEach(path -> mixed.put(path, stored.get(path)));
+    mixed.put("x/a.txt.sig", earlier);
+    Files.write(oneFile(), mixed.octets());
     assertFails(verify(list(RULES)), Kind.ALTERED, "different releases");
   }
 
@@ -218,49 +226,79 @@ class ListSigningIT {
     assertThat(verify(list(one)).failure()).isEmpty();
   }
 
-  private ListedFiles inOneFile() throws IOException {
-    return list("signing.conf", "from = \"DIR/dist\", one-evidence-file = true", RULES);
-  }
-
   private Path oneFile() {
     return folder.resolve("evidence/signing.conf.evidence");
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void bothFormsHoldExactlyWhatTheCoordinatorReleases(boolean older) throws Exception {
+  void theOneFileHoldsExactlyWhatTheCoordinatorReleases(boolean older) throws Exception {
     ignoresKnown = older;
-    sign(inOneFile());
+    sign(list(RULES));
     assertThat(WHOLE_FILES).hasValue(1);
     assertThat(folder.resolve("evidence").toFile().list())
         .filteredOn(name -> !name.matches("signing\\.conf\\.\\w+\\.release"))
         .containsOnly("signing.conf.evidence", "signing.conf.release");
-    assertThat(verify(inOneFile()).failure()).isEmpty();
     assertThat(verify(list(RULES)).failure()).isEmpty();
-
-    assertThat(sign(list(RULES)).files()).isEmpty();
     for (ListedFiles.Item item : list(RULES).all()) {
       ArchivedEvidence entry = ArchivedEvidence.ofRelease(oneFile(), item.result());
       byte[] released = new OidcSession(ring.access, Listener.SILENT).evidence(entry.id());
       assertThat(entry.evidence().octets()).isEqualTo(released);
-      assertThat(item.evidence()).hasBinaryContent(released);
     }
-    Files.delete(oneFile());
-    assertThat(verify(inOneFile()).failure()).isEmpty();
+  }
+
+  /** Leaves a file for each signature in place of the release's, as 0.8.0 did by default. */
+  private static void storePerSignature(ListedFiles files) throws IOException {
+    Path release = files.list().evidenceFile();
+    for (ListedFiles.Item item : files.all()) {
+      Files.createDirectories(item.evidence().resolveSibling(""));
+      Files.write(
+          item.evidence(), ArchivedEvidence.ofRelease(release, item.result()).evidence().octets());
+    }
+    Files.delete(release);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", ", one-evidence-file = true", ", one-evidence-file = false"})
+  void filesForEachSignatureStillVerifyAndGiveTheOneFile(String setting) throws Exception {
+    // Among the results, every file must be accounted for.
+    String text =
+        "from = \"DIR/dist\", to = \"DIR/signed\", evidence = \"DIR/signed\""
+            + setting
+            + "\nsign = [\n"
+            + RULES
+            + "]";
+    ListedFiles files = ListedFiles.of(SigningList.read(write("signing.conf", text)));
+    String release = sign(files).release();
+    storePerSignature(files);
+    assertThat(verify(files).release()).isEqualTo(release);
+
+    POSTS.set(0);
+    assertThat(sign(files).release()).isEqualTo(release);
+    assertThat(POSTS).hasValue(0);
+    assertThat(EvidenceFiles.readRelease(files.list().evidenceFile()).paths()).hasSize(3);
+    assertThat(verify(files).release()).isEqualTo(release);
+    write("signed/a.txt.sig.evidence", "nobody approved this");
+    assertFails(verify(files), Kind.ALTERED, "does not cover");
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aLaterReleaseKeepsTheEvidenceOfAnEarlierOne(boolean oneFile) throws Exception {
-    String settings = "from = \"DIR/dist\", one-evidence-file = " + oneFile;
+  void aLaterReleaseKeepsTheEvidenceOfAnEarlierOne(boolean perSignature) throws Exception {
+    String settings = "from = \"DIR/dist\"";
     String first = sign(list("signing.conf", settings, RULES)).release();
+    if (perSignature) {
+      storePerSignature(list(RULES));
+    }
     Files.move(folder.resolve("dist"), folder.resolve("dist-1"));
     Files.move(folder.resolve("signed"), folder.resolve("signed-1"));
     Files.createDirectories(folder.resolve("dist"));
     write("dist/a.txt", "three");
     String second = sign(list("signing.conf", settings, RULES)).release();
     assertThat(verify(list("signing.conf", settings, RULES)).release()).isEqualTo(second);
-    assertThat(folder.resolve("evidence/earlier-releases").toFile().list()).containsOnly(first);
+    if (!perSignature) {
+      assertThat(folder.resolve("evidence/earlier-releases").toFile().list()).containsOnly(first);
+    }
 
     for (String name : List.of("dist", "signed")) {
       Files.move(folder.resolve(name), folder.resolve(name + "-2"));
@@ -278,8 +316,7 @@ class ListSigningIT {
     for (String part : List.of("a", "b")) {
       Files.createDirectories(folder.resolve(part));
       write(part + "/" + part + ".txt", part);
-      String settings =
-          "one-evidence-file = true, except = \"**/*.sig\", from = \"DIR/" + part + "\"";
+      String settings = "except = \"**/*.sig\", from = \"DIR/" + part + "\"";
       lists.add(list(part + "/signing.conf", settings, "{ files = \"*.txt\", key = main }"));
       releases.add(sign(lists.get(lists.size() - 1)).release());
     }
@@ -303,7 +340,7 @@ class ListSigningIT {
       throws Exception {
     assumeTrue(System.getProperty("sun.jnu.encoding").equals("UTF-8"));
     Random random = new Random(seed);
-    String settings = "from = \"DIR/dist\", except = \"*.dll\", one-evidence-file = " + (seed > 2);
+    String settings = "from = \"DIR/dist\", except = \"*.dll\"";
     String rule = "{ files = [\"**/*.txt\", \"*.dll\"], key = main, as = sshsig }";
     Files.createDirectory(folder.resolve("dist/\u00e9"));
     for (String name :
@@ -340,7 +377,7 @@ class ListSigningIT {
   @ParameterizedTest
   @ValueSource(strings = {"a.txt.sig", "a.txt.asc", "x/a.txt.sig"})
   void aRenamedSignatureIsFoundInTheOneFile(String name) throws Exception {
-    sign(inOneFile());
+    sign(list(RULES));
     Path signature = folder.resolve("signed/" + name);
     Path renamed = Files.copy(signature, folder.resolve("My.App.sig"));
     assertThat(EvidenceFiles.readFor(oneFile(), renamed))
@@ -349,30 +386,50 @@ class ListSigningIT {
 
   @Test
   void everyLineOfTheOneFileIsChecked() throws Exception {
-    sign(inOneFile());
-    String good = Files.readString(oneFile());
+    sign(list(RULES));
+    List<String> stored = Files.readAllLines(oneFile());
+    String good;
+    try (InputStream in =
+        new InflaterInputStream(
+            new ByteArrayInputStream(Base64.getDecoder().decode(stored.get(1))))) {
+      good = new String(in.readAllBytes(), UTF_8);
+    }
+    writeDeflated(stored.get(0), good);
+    assertThat(verify(list(RULES)).failure()).isEmpty();
     for (String line : good.lines().filter(one -> one.length() > 20).toList()) {
       int at = line.length() - 12;
       String changed =
           line.substring(0, at) + (line.charAt(at) == 'A' ? 'B' : 'A') + line.substring(at + 1);
-      Files.writeString(oneFile(), good.replace(line, changed));
-      assertThat(verify(inOneFile()).failure()).as(line).isPresent();
+      writeDeflated(stored.get(0), good.replace(line, changed));
+      assertThat(verify(list(RULES)).failure()).as(line).isPresent();
+    }
+  }
+
+  private void writeDeflated(String header, String lines) throws IOException {
+    try (InputStream in =
+        new DeflaterInputStream(new ByteArrayInputStream(lines.getBytes(UTF_8)))) {
+      Files.write(
+          oneFile(), List.of(header, Base64.getEncoder().encodeToString(in.readAllBytes())));
     }
   }
 
   @Test
   void aPartlyCollectedFileLosesNothingAndIsCompleted() throws Exception {
+    // Three slices, each of whose evidence is fetched once.
+    for (int i = 0; i < 2 * Slice.MAX_ENTRIES; i++) {
+      write("dist/" + i + ".txt", "file " + i);
+    }
     EVIDENCE_LEFT.set(2);
-    String release = sign(inOneFile()).release();
+    String release = sign(list(RULES)).release();
     List<String> collected = EvidenceFiles.readRelease(oneFile()).paths();
-    assertThat(collected).hasSize(2);
-    assertFails(verify(inOneFile()), Kind.INCOMPLETE, "lacks");
+    assertThat(collected).hasSizeBetween(1, list(RULES).all().size() - 1);
+    assertFails(verify(list(RULES)), Kind.INCOMPLETE, "collect it with 'sign --list'");
     EVIDENCE_LEFT.set(1);
-    sign(inOneFile());
+    sign(list(RULES));
     assertThat(EvidenceFiles.readRelease(oneFile()).paths()).containsAll(collected);
-    EVIDENCE_LEFT.set(3);
-    sign(inOneFile());
-    assertThat(verify(inOneFile()).release()).isEqualTo(release);
+    EVIDENCE_LEFT.set(Integer.MAX_VALUE);
+    sign(list(RULES));
+    assertThat(verify(list(RULES)).release()).isEqualTo(release);
   }
 
   @Test

@@ -46,7 +46,6 @@ final class ListText {
     return """
     # What a release signs: see docs/reference/signing-list.md. Each pattern must match a file.
     from = dist
-    one-evidence-file = true
     sign = [
     %s
     ]

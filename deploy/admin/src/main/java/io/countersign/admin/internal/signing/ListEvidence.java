@@ -1,41 +1,61 @@
 package io.countersign.admin.internal.signing;
 
+import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.file.EvidenceFiles;
 import io.countersign.admin.internal.file.EvidenceIndex;
 import io.countersign.deploy.review.internal.evidence.SplitEvidence;
+import io.countersign.protocol.evidence.EvidenceException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Reads the stored evidence of a signing list, which proves who approved each signature. It is in
- * one of two forms: a file for each signature, or one file for the whole release.
+ * Reads the stored evidence of a signing list, which proves who approved each signature. It is one
+ * file for the whole release. Releases up to 0.8.0 could also store a file for each signature.
  *
- * @param folder the list's directory {@code evidence}, or one of {@link EarlierEvidence#folders}
- * @param release the file for the whole release, if that form is used
+ * @param release the file for the whole release, if the place has one
  */
-record ListEvidence(SigningList list, Path folder, Optional<EvidenceIndex> release) {
-  /** Opens the form that the list names, or the other if only that is there. */
-  static ListEvidence open(ListedFiles files, Path folder) throws IOException {
+record ListEvidence(SigningList list, Place place, Optional<EvidenceIndex> release) {
+  /**
+   * Where the evidence of one release may be.
+   *
+   * @param folder the list's directory {@code evidence}, or one of {@link EarlierEvidence#folders}
+   */
+  record Place(Path folder, boolean perSignature) {}
+
+  /** Returns the places that have evidence, the latest first. It returns at least one. */
+  static List<Place> places(ListedFiles files) throws IOException {
     SigningList list = files.list();
     EarlierEvidence earlier = new EarlierEvidence(list);
-    Path file = earlier.place(folder, releaseFile(list));
-    boolean useReleaseFile =
-        Files.isRegularFile(file)
-            && (list.oneEvidenceFile()
-                || files.all().stream()
-                    .noneMatch(item -> Files.exists(earlier.place(folder, item.evidence()))));
-    return new ListEvidence(
-        list,
-        folder,
-        useReleaseFile
-            ? Optional.of(new EvidenceIndex(EvidenceFiles.readRelease(file)))
-            : Optional.empty());
+    List<Place> places = new ArrayList<>();
+    for (Path folder :
+        Stream.concat(Stream.of(list.evidence()), earlier.folders().stream()).toList()) {
+      boolean perSignature =
+          files.all().stream()
+              .anyMatch(item -> Files.exists(earlier.place(folder, item.evidence())));
+      if (Files.exists(earlier.place(folder, list.evidenceFile()))
+          || (places.isEmpty() && !perSignature)) {
+        places.add(new Place(folder, /* perSignature= */ false));
+      }
+      if (perSignature) {
+        places.add(new Place(folder, /* perSignature= */ true));
+      }
+    }
+    return places;
   }
 
-  static Path releaseFile(SigningList list) {
-    return list.evidence().resolve(list.file().getFileName() + ".evidence");
+  static ListEvidence open(SigningList list, Place place) throws IOException {
+    Path file = new EarlierEvidence(list).place(place.folder(), list.evidenceFile());
+    return new ListEvidence(
+        list,
+        place,
+        !place.perSignature() && Files.isRegularFile(file)
+            ? Optional.of(new EvidenceIndex(EvidenceFiles.readRelease(file)))
+            : Optional.empty());
   }
 
   /** Returns a signature's path in the release's file. */
@@ -47,12 +67,23 @@ record ListEvidence(SigningList list, Path folder, Optional<EvidenceIndex> relea
   /** Returns the file that has a signature's evidence, or should have it. */
   Path file(ListedFiles.Item item) {
     EarlierEvidence earlier = new EarlierEvidence(list);
-    Path archived = earlier.place(folder, item.evidence());
+    if (!place.perSignature()) {
+      return earlier.place(place.folder(), list.evidenceFile());
+    }
     // The archive has only those files of a release that were replaced.
-    Path perSignature = Files.exists(archived) ? archived : item.evidence();
-    return release.isPresent() || (list.oneEvidenceFile() && !Files.exists(perSignature))
-        ? earlier.place(folder, releaseFile(list))
-        : perSignature;
+    Path archived = earlier.place(place.folder(), item.evidence());
+    return Files.exists(archived) ? archived : item.evidence();
+  }
+
+  /** Returns true if a signature also has a file of its own, with exactly this evidence. */
+  boolean isRepeatedFor(ListedFiles.Item item) throws IOException {
+    try {
+      return release.isPresent()
+          && Files.isRegularFile(item.evidence())
+          && SplitEvidence.of(EvidenceFiles.read(item.evidence())).equals(of(item));
+    } catch (AdminException | EvidenceException damaged) {
+      return false;
+    }
   }
 
   SplitEvidence of(ListedFiles.Item item) throws IOException {

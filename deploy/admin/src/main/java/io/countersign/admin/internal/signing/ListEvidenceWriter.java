@@ -13,74 +13,47 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Writes the evidence that {@code sign --list} collects, as a file for each signature or as one
- * file for the release, whichever the signing list asks for. Evidence of another release is moved
- * to {@link EarlierEvidence} before it is replaced. Thread-safe.
+ * Writes the evidence that {@code sign --list} collects, as one file for the release. Evidence of
+ * another release is moved to {@link EarlierEvidence} before it is replaced. Thread-safe.
  */
-public final class ListEvidenceWriter {
+final class ListEvidenceWriter {
   private final ListedFiles files;
   private final SigningList list;
-  private final Map<Path, OutputFile> outputs = new HashMap<>();
+  private final OutputFile output;
   private final ReleaseEvidence release = new ReleaseEvidence();
   private final Consumer<String> progress;
-  private final Set<Path> reportedArchives = new HashSet<>();
 
   /**
-   * Checks the destinations.
+   * Checks the destination.
    *
-   * @param others further files that the command reads, which no evidence may replace
+   * @param others further files that the command reads, which the evidence may not replace
    */
   ListEvidenceWriter(ListedFiles files, List<Path> others, Consumer<String> progress) {
     this.files = files;
     this.progress = progress;
     this.list = files.list();
-    List<ListedFiles.Item> all = files.all();
-    for (ListedFiles.Item item : all) {
-      outputs.computeIfAbsent(destination(list, item), file -> output(file, item, others));
-    }
-  }
-
-  /** Returns the file to which a signature's evidence is written. */
-  public static Path destination(SigningList list, ListedFiles.Item item) {
-    return list.oneEvidenceFile() ? ListEvidence.releaseFile(list) : item.evidence();
-  }
-
-  private OutputFile output(Path file, ListedFiles.Item item, List<Path> others) {
     List<Path> inputs = new ArrayList<>(others);
-    inputs.addAll(List.of(item.input(), list.file()));
-    item.rule().certificate().ifPresent(inputs::add);
+    inputs.add(list.file());
+    list.rules().forEach(rule -> rule.certificate().ifPresent(inputs::add));
+    files.all().forEach(item -> inputs.add(item.input()));
     try {
-      return ListedJobs.output(list.evidence(), file, /* force= */ true, inputs);
+      output = ListedJobs.output(list.evidence(), list.evidenceFile(), /* force= */ true, inputs);
     } catch (IOException | AdminException e) {
-      throw list.mistake(item.rule().line(), Causes.of(e));
+      throw new AdminException(AdminException.Reason.LOCAL, list.about(Causes.of(e)));
     }
   }
 
-  /** Takes verified evidence. A release's file is written only by {@link #finish}. */
-  synchronized void add(ListedFiles.Item item, SplitEvidence evidence)
-      throws IOException, InterruptedException {
-    if (list.oneEvidenceFile()) {
-      release.put(ListEvidence.path(list, item), evidence);
-    } else {
-      if (Files.isRegularFile(item.evidence())) {
-        Optional<String> stored = releaseOf(item);
-        if (!stored.equals(EarlierEvidence.release(evidence))) {
-          archive(item.evidence(), stored);
-        }
-      }
-      write(item.evidence(), evidence.whole().octets());
-    }
+  /** Takes verified evidence, which {@link #finish} writes. */
+  synchronized void add(ListedFiles.Item item, SplitEvidence evidence) {
+    release.put(ListEvidence.path(list, item), evidence);
   }
 
   /** Writes the release's file, if this run has collected anything for it. */
@@ -89,19 +62,10 @@ public final class ListEvidenceWriter {
     if (collected.isEmpty()) {
       return;
     }
-    Path file = ListEvidence.releaseFile(list);
-    if (Files.isRegularFile(file)) {
-      mergeOrArchive(file, collected);
+    if (Files.isRegularFile(list.evidenceFile())) {
+      mergeOrArchive(list.evidenceFile(), collected);
     }
-    write(file, EvidenceFiles.checked(release::octets));
-  }
-
-  private Optional<String> releaseOf(ListedFiles.Item item) throws IOException {
-    try {
-      return EarlierEvidence.release(EvidenceFiles.readFor(item.evidence(), item.result()));
-    } catch (AdminException | EvidenceException damaged) {
-      return Optional.empty();
-    }
+    output.writePrivately(Octets.of(EvidenceFiles.checked(release::octets)));
   }
 
   /** Takes over what an earlier run has collected of this release, and archives anything else. */
@@ -128,33 +92,20 @@ public final class ListEvidenceWriter {
       others.add(Optional.empty());
     }
     if (!others.isEmpty()) {
-      archive(file, others.iterator().next());
-    }
-  }
-
-  private void archive(Path file, Optional<String> id) throws IOException, InterruptedException {
-    Path folder = new EarlierEvidence(list).keep(file, id);
-    if (reportedArchives.add(folder)) {
+      Path folder = new EarlierEvidence(list).keep(file, others.iterator().next());
       progress.accept(list.about("the evidence of an earlier release is now in " + folder));
     }
   }
 
-  /**
-   * Rewrites stored evidence in the layout and directory that the list asks for, unless those files
-   * exist.
-   */
-  void convert(ListEvidence stored) throws IOException, InterruptedException {
-    if (stored.folder().equals(list.evidence())
-        && outputs.keySet().stream().allMatch(Files::exists)) {
+  /** Writes the release's file from evidence that is stored elsewhere, or in the other layout. */
+  void restore(ListEvidence.Place place) throws IOException, InterruptedException {
+    if (place.folder().equals(list.evidence()) && !place.perSignature()) {
       return;
     }
+    ListEvidence stored = ListEvidence.open(list, place);
     for (ListedFiles.Item item : files.all()) {
       add(item, stored.of(item));
     }
     finish();
-  }
-
-  private void write(Path file, byte[] content) throws InterruptedException {
-    Objects.requireNonNull(outputs.get(file)).writePrivately(Octets.of(content));
   }
 }

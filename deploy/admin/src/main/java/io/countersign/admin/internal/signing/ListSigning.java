@@ -207,7 +207,7 @@ public final class ListSigning {
     if (found.failure().isPresent() || !found.release().equals(id)) {
       return Optional.empty();
     }
-    evidence.convert(ListEvidence.open(files, found.evidence()));
+    evidence.restore(found.evidence());
     List<BatchState> batches =
         found.batches().stream()
             .map(one -> new BatchState(one.request().key(), one.id().hex(), "completed"))

@@ -54,19 +54,19 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
    * @param batches the release's, in order; none after a failure
    * @param failure that of the first file, or else of the whole; empty if all is good
    * @param findings the printable lines of {@link ListFindings}, rejections first
-   * @param evidence the directory from which the evidence was read
+   * @param evidence where the evidence was read
    */
   public record Result(
       List<Checked> files,
       List<SignedRequest> batches,
       Optional<AdminException> failure,
       List<String> findings,
-      Path evidence) {
+      ListEvidence.Place evidence) {
     Result(
         List<Checked> files,
         List<SignedRequest> batches,
         Optional<AdminException> failure,
-        Path evidence) {
+        ListEvidence.Place evidence) {
       this(files, batches, failure, List.of(), evidence);
     }
 
@@ -113,15 +113,16 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
 
   /** Checks the signatures against the latest evidence, or else that of an earlier release. */
   Result signatures() throws IOException {
-    Result latest = signatures(files.list().evidence());
+    List<ListEvidence.Place> places = ListEvidence.places(files);
+    Result latest = signatures(places.getFirst());
     if (latest.failure().isEmpty()) {
       return latest;
     }
-    for (Path folder : new EarlierEvidence(files.list()).folders()) {
-      if (isOfTheseFiles(folder)) {
-        Result earlier = signatures(folder);
+    for (ListEvidence.Place place : places.subList(1, places.size())) {
+      if (isOfTheseFiles(place)) {
+        Result earlier = signatures(place);
         // A demand that is not met says more than that the latest evidence is of other files.
-        if (earlier.failure().isEmpty() || !isOfTheseFiles(files.list().evidence())) {
+        if (earlier.failure().isEmpty() || !isOfTheseFiles(places.getFirst())) {
           return earlier;
         }
       }
@@ -129,12 +130,12 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
     return latest;
   }
 
-  /** Returns true if a directory has good evidence of each signature, whatever is demanded. */
-  private boolean isOfTheseFiles(Path folder) throws IOException {
+  /** Returns true if a place has good evidence of each signature, whatever is demanded. */
+  private boolean isOfTheseFiles(ListEvidence.Place place) throws IOException {
     ListVerification lenient = new ListVerification(files, ring, Demands.NONE);
     EvidenceRecords records = new EvidenceRecords(ring);
     try {
-      ListEvidence stored = ListEvidence.open(files, folder);
+      ListEvidence stored = ListEvidence.open(files.list(), place);
       for (ListedFiles.Item item : files.all()) {
         if (lenient.checkStored(item, stored, records).failure().isPresent()) {
           return false;
@@ -147,23 +148,22 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
   }
 
   /** Checks every file, also after one has failed. */
-  private Result signatures(Path folder) throws IOException {
+  private Result signatures(ListEvidence.Place place) throws IOException {
     ListEvidence stored;
     try {
-      stored = ListEvidence.open(files, folder);
+      stored = ListEvidence.open(files.list(), place);
     } catch (VerificationException e) {
-      String cause =
-          "NOT ACCEPTED: " + ListEvidence.releaseFile(files.list()) + ": " + e.getMessage();
+      String cause = "NOT ACCEPTED: " + files.list().evidenceFile() + ": " + e.getMessage();
       return new Result(
-          List.of(), List.of(), Optional.of(new VerificationException(e.kind(), cause)), folder);
+          List.of(), List.of(), Optional.of(new VerificationException(e.kind(), cause)), place);
     }
     List<Checked> all = checkAll(stored);
     Optional<AdminException> failure =
         all.stream().flatMap(checked -> checked.verdict().failure().stream()).findFirst();
     try {
-      return new Result(all, failure.isEmpty() ? release(all, stored) : List.of(), failure, folder);
+      return new Result(all, failure.isEmpty() ? release(all, stored) : List.of(), failure, place);
     } catch (AdminException e) {
-      return new Result(all, List.of(), Optional.of(e), folder);
+      return new Result(all, List.of(), Optional.of(e), place);
     }
   }
 

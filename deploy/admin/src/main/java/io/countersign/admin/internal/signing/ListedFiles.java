@@ -31,7 +31,11 @@ import java.util.function.UnaryOperator;
  */
 public record ListedFiles(
     SigningList list, SortedMap<String, List<Item>> byKey, Optional<AdminException> unmatched) {
-  /** One signature. */
+  /**
+   * One signature.
+   *
+   * @param evidence where releases up to 0.8.0 could store its evidence, in a file of its own
+   */
   public record Item(SigningList.Rule rule, Path input, Path result, Path evidence) {}
 
   /**
@@ -97,7 +101,7 @@ public record ListedFiles(
   static Set<Path> written(SigningList list, List<Item> items) {
     Set<Path> all = new HashSet<>();
     list.receipt().files().forEach(file -> all.add(absolute(file)));
-    all.add(absolute(ListEvidence.releaseFile(list)));
+    all.add(absolute(list.evidenceFile()));
     items.forEach(one -> all.addAll(List.of(absolute(one.result), absolute(one.evidence))));
     return all;
   }
@@ -124,7 +128,7 @@ public record ListedFiles(
   private static void requireNoneInside(SigningList list, List<Item> items) {
     Set<Path> written = written(list, items);
     for (Item one : items) {
-      for (Path output : List.of(one.result, ListEvidenceWriter.destination(list, one))) {
+      for (Path output : List.of(one.result, list.evidenceFile())) {
         for (Path above = output.getParent(); above != null; above = above.getParent()) {
           if (written.contains(absolute(above)) && !Files.isDirectory(above)) {
             throw list.mistake(

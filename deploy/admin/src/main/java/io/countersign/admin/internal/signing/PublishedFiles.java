@@ -146,8 +146,14 @@ final class PublishedFiles {
     Set<Path> all = new HashSet<>();
     if (absolute(list.evidence()).startsWith(absolute(list.to()))) {
       // Only what verifying has read, and not all that the list could have written.
-      ListEvidence evidence = ListEvidence.open(rounds.get(0), list.evidence());
-      rounds.get(0).all().forEach(item -> all.add(absolute(evidence.file(item))));
+      ListEvidence evidence =
+          ListEvidence.open(list, ListEvidence.places(rounds.get(0)).getFirst());
+      for (ListedFiles.Item item : rounds.get(0).all()) {
+        all.add(absolute(evidence.file(item)));
+        if (evidence.isRepeatedFor(item)) {
+          all.add(absolute(item.evidence()));
+        }
+      }
       list.receipt().wellFormed().forEach(file -> all.add(absolute(file)));
     }
     all.add(absolute(list.file()));

@@ -23,7 +23,6 @@ import java.util.stream.Stream;
  * @param after the receipt of the previous round
  * @param signedPaths false for an earlier release, whose requests name no file's directory below
  *     {@code from}. Such a list asks for nothing new
- * @param oneEvidenceFile true if one file holds the evidence of the whole release
  * @param except the patterns of files that no rule takes, each with its line
  */
 public record SigningList(
@@ -34,7 +33,6 @@ public record SigningList(
     List<String> consoles,
     Optional<ListReceipt> after,
     boolean signedPaths,
-    boolean oneEvidenceFile,
     Map<String, Integer> except,
     List<Rule> rules) {
 
@@ -88,8 +86,12 @@ public record SigningList(
 
   /** Returns a copy that admits requests without paths. */
   SigningList withoutPaths() {
-    return new SigningList(
-        file, from, to, evidence, consoles, after, false, oneEvidenceFile, except, rules);
+    return new SigningList(file, from, to, evidence, consoles, after, false, except, rules);
+  }
+
+  /** Returns the file that holds the evidence of the whole release. */
+  public Path evidenceFile() {
+    return evidence.resolve(file.getFileName() + ".evidence");
   }
 
   ListReceipt receipt() {

@@ -36,16 +36,7 @@ import java.util.stream.Stream;
 /** Reads a {@link SigningList} from HOCON, and refuses any setting that would have no effect. */
 final class SigningListReader {
   private static final List<String> SETTINGS =
-      List.of(
-          "from",
-          "to",
-          "evidence",
-          "one-evidence-file",
-          "signed-paths",
-          "console",
-          "after",
-          "except",
-          "sign");
+      List.of("from", "to", "evidence", "signed-paths", "console", "after", "except", "sign");
   private static final List<String> OF_EVERY_RULE =
       List.of("files", "except", "result", "as", "key", "scheme", "hash");
   private static final Set<String> FLAGS =
@@ -65,7 +56,8 @@ final class SigningListReader {
 
   SigningList read() {
     ConfigObject root = parse();
-    requireKnown(root, SETTINGS, "a signing list");
+    // Lists of earlier releases chose the layout of their evidence. Verifying finds either.
+    requireKnown(root.withoutKey("one-evidence-file"), SETTINGS, "a signing list");
     List<SigningList.Rule> rules = values(root, "sign").stream().map(this::rule).toList();
     if (rules.isEmpty()) {
       throw unusable("it names no files: add sign = [ " + EXAMPLE + " ]");
@@ -78,7 +70,6 @@ final class SigningListReader {
         values(root, "console").stream().map(this::console).toList(),
         path(root, "after").map(other -> receiptOf(other, root)),
         !root.containsKey("signed-paths") || flag(root, "signed-paths").isPresent(),
-        flag(root, "one-evidence-file").isPresent(),
         patterns(root, "except"),
         rules);
   }

@@ -174,7 +174,6 @@ class ProjectFilesTest {
     }
     SigningList list = list(formats, dist);
     assertThat(list.signedPaths()).isTrue();
-    assertThat(list.oneEvidenceFile()).isTrue();
     assertThat(list.rules())
         .map(SigningList.Rule::key)
         .isEqualTo(formats.stream().map(SetupBlock::group).map(RecommendedRing::keyName).toList());

@@ -1,7 +1,6 @@
 package io.countersign.deploy.cli.internal.sign;
 
 import io.countersign.admin.AdminException;
-import io.countersign.admin.internal.signing.ListEvidenceWriter;
 import io.countersign.admin.internal.signing.ListSigning;
 import io.countersign.admin.internal.signing.ListVerification;
 import io.countersign.admin.internal.signing.ListedFiles;
@@ -76,8 +75,7 @@ final class ListReport {
           release.files().isEmpty()
               ? alreadySigned(item)
               : SeveralFilesReport.describe(release.files().get(results.size()));
-      String evidence =
-          one.exit() == 0 ? ListEvidenceWriter.destination(files.list(), item).toString() : "";
+      String evidence = one.exit() == 0 ? files.list().evidenceFile().toString() : "";
       results.add(
           new FileResult(
               one.file(), one.exit(), one.id(), one.signature(), evidence, one.detail()));
