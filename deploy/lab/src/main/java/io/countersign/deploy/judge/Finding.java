@@ -11,7 +11,8 @@ public record Finding(Kind kind, String request, String detail) {
     /** An acknowledged request or approval is gone, or an approved request was never signed. */
     LOST,
     /**
-     * One request got two signatures, or a device voted for two different headers in one attempt.
+     * One request or slot got two signatures, or a device voted for two different headers in one
+     * attempt.
      */
     DUPLICATE,
     /** A client got two different answers to one request. */

@@ -22,11 +22,14 @@ public final class Judge {
   /** The name of the history file. */
   public static final String HISTORY = "history.jsonl";
 
+  private static final String UNASKED = "a signature was released that no client had requested";
+
   private final Path folder;
   private final History history;
   private final RecordChain ring;
   private final Logs logs;
   private final QuorumChecker quorums;
+  private final Slices slices;
   private final List<Finding> findings;
 
   private Judge(Path folder, History history, List<Finding> findings) throws IOException {
@@ -35,6 +38,7 @@ public final class Judge {
     this.history = history;
     this.ring = RecordChain.read(folder, findings);
     this.logs = Logs.read(folder.resolve("logs"), ring, findings);
+    this.slices = new Slices(folder, history, logs);
     this.quorums =
         new QuorumChecker(ring, history, logs, new Mandates(folder.resolve("documents")));
   }
@@ -77,7 +81,13 @@ public final class Judge {
       }
     }
     for (String request : judge.logs.requests("signature-released")) {
-      if (!history.requests.containsKey(request)) {
+      List<SliceLine> entries = judge.logs.entriesOf(request);
+      if (!entries.isEmpty()) {
+        entries.stream()
+            .filter(entry -> !history.requests.containsKey(entry.id()))
+            .forEach(
+                entry -> judge.findings.add(new Finding(Kind.UNRECORDED, entry.id(), UNASKED)));
+      } else if (!history.requests.containsKey(request)) {
         judge.checkChange(new RequestHistory(request, RingFacts.ADMIN_KEY, "", "", 0, null));
       }
     }
@@ -102,10 +112,10 @@ public final class Judge {
   }
 
   /** Checks a signature that no client requested, which only the admin key may make. */
-  private void checkChange(RequestHistory asked) {
+  private void checkChange(RequestHistory asked) throws IOException {
     if (logs.about(asked.id, "request-accepted").stream()
         .noneMatch(line -> line.body().textOr("key").equals(RingFacts.ADMIN_KEY))) {
-      add(Kind.UNRECORDED, asked, "a signature was released that no client had requested");
+      add(Kind.UNRECORDED, asked, UNASKED);
     } else {
       checkReleases(asked);
       checkVotes(asked);
@@ -154,10 +164,11 @@ public final class Judge {
     }
   }
 
-  private void checkReleases(RequestHistory asked) {
+  private void checkReleases(RequestHistory asked) throws IOException {
     Set<String> released = new HashSet<>();
     for (LogLine release : logs.about(asked.id, "signature-released")) {
-      released.add(release.body().text("signature"));
+      released.add(slices.signature(asked, release));
+      slices.check(asked, release, findings);
       quorums.check(asked, release, findings);
     }
     if (released.size() > 1) {
@@ -176,7 +187,7 @@ public final class Judge {
     for (LogLine vote : logs.about(asked.id, "vote")) {
       String attempt = vote.node() + " at attempt " + vote.body().number("attempt");
       String header = vote.body().text("header");
-      String before = promised.putIfAbsent(attempt, header);
+      String before = promised.putIfAbsent(vote.request() + " " + attempt, header);
       if (before != null && !before.equals(header)) {
         add(Kind.DUPLICATE, asked, attempt + " voted for " + before + " and for " + header);
       }

@@ -36,6 +36,7 @@ final class LogCopy {
           "release",
           "hop-start",
           "request-accepted",
+          "mandate-used",
           "request-refused",
           "signature-released");
 

@@ -6,12 +6,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +30,13 @@ final class Logs {
   private final Map<String, LogCopy> copies = new LinkedHashMap<>();
 
   private final Map<String, List<LogLine>> byRequest = new HashMap<>();
+
+  /** The entries of each slice, as a coordinator logged them, by the id of the slice's request. */
+  private final Map<String, List<SliceLine>> slices = new HashMap<>();
+
+  /** The ids of the slices that have an entry, by its id. */
+  private final Map<String, Set<String>> slicesOf = new HashMap<>();
+
   private final RingFacts ring;
 
   private Logs(RingFacts ring) {
@@ -65,21 +75,49 @@ final class Logs {
                       .formatted(line.node(), line.body().number("sequence"))));
         }
         logs.byRequest.computeIfAbsent(line.request(), id -> new ArrayList<>()).add(line);
+        if (line.kind().equals("mandate-used")) {
+          logs.addSlice(line.request(), SliceLine.allIn(line));
+        }
       }
     }
     return logs;
   }
 
-  /** Returns the ids of requests that have an entry of this kind. */
-  List<String> requests(String kind) {
-    return byRequest.keySet().stream().filter(id -> !about(id, kind).isEmpty()).sorted().toList();
+  private void addSlice(String slice, List<SliceLine> entries) {
+    slices.putIfAbsent(slice, entries);
+    entries.forEach(entry -> slicesOf.computeIfAbsent(entry.id(), _ -> new TreeSet<>()).add(slice));
   }
 
-  /** Returns all nodes' entries of one kind about a request. */
+  /** Returns the entries of a slice; none if the request is no slice. */
+  List<SliceLine> entriesOf(String request) {
+    return slices.getOrDefault(request, List.of());
+  }
+
+  /** Returns the ids of requests that have an entry of this kind. */
+  List<String> requests(String kind) {
+    return byRequest.values().stream()
+        .flatMap(List::stream)
+        .filter(line -> line.kind().equals(kind))
+        .map(LogLine::request)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /** Returns all nodes' entries of one kind about a request, or about a slice that has it. */
   List<LogLine> about(String request, String kind) {
-    return byRequest.getOrDefault(request, List.of()).stream()
+    return Stream.concat(Stream.of(request), slicesOf.getOrDefault(request, Set.of()).stream())
+        .flatMap(id -> byRequest.getOrDefault(id, List.of()).stream())
         .filter(line -> line.kind().equals(kind))
         .toList();
+  }
+
+  /** Returns a device's entry of one of these kinds in an attempt, under its earliest record. */
+  Optional<LogLine> first(String request, long attempt, String device, String... kinds) {
+    return Stream.of(kinds)
+        .flatMap(kind -> about(request, kind).stream())
+        .filter(line -> line.node().equals(device) && line.isAbout(request, attempt))
+        .min(Comparator.comparingLong(LogLine::record));
   }
 
   /** Returns the copies whose heads are not forgotten. */

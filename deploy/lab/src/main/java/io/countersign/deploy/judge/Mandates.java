@@ -6,16 +6,22 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Checks that a request fits the batch or grant whose approvals it was signed with. */
 final class Mandates {
   private final Path documents;
 
-  /** The request that was signed in each slot of a grant. */
+  /** The request that was signed in each slot of a batch or grant. */
   private final Map<String, String> used = new HashMap<>();
+
+  /** The contents that were read, by id. Each entry of a batch needs the whole list. */
+  private final Map<String, Optional<JsonFields>> contents = new HashMap<>();
 
   /**
    * @param documents the directory that has the content of each batch and grant, under its id
@@ -39,24 +45,34 @@ final class Mandates {
     JsonFields use = JsonFields.ofJws(vote.body().text("signed"));
     long slot = vote.body().number("slot");
     String what = parent.text("purpose") + " " + id;
-    Optional<JsonFields> terms = content(id, parent);
+    Optional<JsonFields> terms = contents.computeIfAbsent(id, _ -> content(id, parent));
     if (terms.isEmpty()) {
       return found(Finding.Kind.UNRECORDED, vote, "the drill lacks the content of the " + what);
     }
-    if (!fits(use, slot, parent, terms.get())) {
+    List<SliceLine> lines = SliceLine.allIn(vote);
+    boolean sliced = !lines.isEmpty() || use.text("purpose").equals("slice");
+    if (!isOwn(use, slot, parent)
+        || !(sliced
+            ? names(use, id, slot, lines.size()) && areListed(lines, use, slot, parent, terms.get())
+            : fits(use, slot, parent, terms.get()))) {
       return found(
           Finding.Kind.UNQUORATE,
           vote,
-          vote.node() + " signed what is not in slot " + slot + " of the " + what);
+          "%s signed what is not in %s %d of the %s"
+              .formatted(vote.node(), sliced ? "the slots from" : "slot", slot, what));
     }
-    if (parent.text("purpose").equals("grant")
-        && !used.computeIfAbsent(id + " " + slot, _ -> vote.request()).equals(vote.request())) {
-      return found(
-          Finding.Kind.DUPLICATE,
-          vote,
-          "slot " + slot + " of the " + what + " gave two signatures");
-    }
-    return Optional.empty();
+    List<Long> taken =
+        LongStream.range(slot, slot + Math.max(1, lines.size()))
+            .filter(one ->
+                !used.computeIfAbsent(id + " " + one, _ -> vote.request()).equals(vote.request()))
+            .boxed()
+            .toList();
+    return taken.isEmpty()
+        ? Optional.empty()
+        : found(
+            Finding.Kind.DUPLICATE,
+            vote,
+            "slot " + taken.getFirst() + " of the " + what + " gave two signatures");
   }
 
   private static Optional<Finding> found(Finding.Kind kind, LogLine vote, String detail) {
@@ -75,13 +91,33 @@ final class Mandates {
     }
   }
 
-  private static boolean fits(JsonFields use, long slot, JsonFields parent, JsonFields terms) {
-    if (slot < 0
-        || use.text("key").equals(RingFacts.ADMIN_KEY)
-        || use.text("purpose").equals("admin")
-        || !agree(use, parent, "key", "requester")) {
+  private static boolean isOwn(JsonFields use, long slot, JsonFields parent) {
+    return slot >= 0
+        && !use.text("key").equals(RingFacts.ADMIN_KEY)
+        && !use.text("purpose").equals("admin")
+        && agree(use, parent, "key", "requester");
+  }
+
+  /** Returns true if a request is for a slice with these slots. Its name counts them from 1. */
+  private static boolean names(JsonFields use, String batch, long first, int count) {
+    return count > 1
+        && use.text("purpose").equals("slice")
+        && use.text("name")
+            .equals("entries " + (first + 1) + " to " + (first + count) + " of batch " + batch);
+  }
+
+  private static boolean areListed(
+      List<SliceLine> lines, JsonFields use, long first, JsonFields parent, JsonFields terms) {
+    if (!parent.text("purpose").equals("batch") || !isWithin(use, parent)) {
       return false;
     }
+    List<JsonFields> listed = terms.objects("entries");
+    return first + lines.size() <= listed.size()
+        && IntStream.range(0, lines.size())
+            .allMatch(i -> lines.get(i).describes(listed.get((int) first + i)));
+  }
+
+  private static boolean fits(JsonFields use, long slot, JsonFields parent, JsonFields terms) {
     return switch (parent.text("purpose")) {
       case "batch" ->
           isWithin(use, parent)

@@ -3,7 +3,6 @@ package io.countersign.deploy.judge;
 import io.countersign.deploy.judge.Finding.Kind;
 import io.countersign.deploy.judge.RingFacts.Agent;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -103,7 +102,7 @@ final class QuorumChecker {
       findings.add(new Finding(Kind.UNQUORATE, asked.id, "signed by no device"));
     }
     for (String device : devices) {
-      Optional<LogLine> vote = first(asked.id, attempt, device, "vote");
+      Optional<LogLine> vote = logs.first(release.request(), attempt, device, "vote");
       if (vote.isEmpty()) {
         findings.add(
             new Finding(
@@ -120,17 +119,12 @@ final class QuorumChecker {
                 "signed by %s alone, too few under record %d"
                     .formatted(devices, vote.get().record())));
       }
-      LogLine use = first(asked.id, attempt, device, "release", "hop-start").orElse(vote.get());
+      LogLine use =
+          logs.first(release.request(), attempt, device, "release", "hop-start").orElse(vote.get());
       checkVote(asked, key, vote.get(), use.record(), findings);
-      mandates.check(vote.get()).ifPresent(findings::add);
+      // The entries of a slice share their votes.
+      mandates.check(vote.get()).filter(one -> !findings.contains(one)).ifPresent(findings::add);
     }
-  }
-
-  private Optional<LogLine> first(String request, long attempt, String device, String... kinds) {
-    return Stream.of(kinds)
-        .flatMap(kind -> logs.about(request, kind).stream())
-        .filter(line -> line.node().equals(device) && line.isAbout(request, attempt))
-        .min(Comparator.comparingLong(LogLine::record));
   }
 
   /** Judges a vote by the record that its device had logged when it used its share. */

@@ -10,8 +10,8 @@
  *       writes an {@code HtmlReport}.
  *   <li>{@code History}, {@code Logs} and {@code RecordChain}, which has the {@code RingFacts}
  *       after each record, parse the input, using {@code JsonText} and {@code JsonFields}.
- *   <li>{@code QuorumChecker} checks approvals; {@code Crypto} and {@code OpenSsl} verify
- *       signatures.
+ *   <li>{@code QuorumChecker} checks approvals, {@code Mandates} the slots of batches and grants,
+ *       and {@code Slices} their entries; {@code Crypto} and {@code OpenSsl} verify signatures.
  * </ul>
  */
 @NullMarked
