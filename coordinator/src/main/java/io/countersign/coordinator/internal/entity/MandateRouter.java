@@ -38,6 +38,12 @@ public final class MandateRouter<M> {
 
   private final SlotClaims claims;
 
+  /**
+   * The batches that were open when this coordinator started. The one before it may have ended a
+   * use without storing its slots, so these admit nothing until the ended requests are read.
+   */
+  private final Set<Octets> inherited = new HashSet<>();
+
   public MandateRouter(RequestActors<M> requests, RequestIndex index) {
     this.requests = requests;
     this.index = index;
@@ -61,6 +67,11 @@ public final class MandateRouter<M> {
     SignedRequest use = notice.use().request();
     RequestInput.Under under = notice.use().under().orElseThrow();
     Mandate mandate = under.mandate().resolved().mandate();
+    if (inherited.contains(mandate.parent().id()) && !index.hasReadAll()) {
+      String why = "the batch's signed entries are being read from the journal";
+      notice.client().tell(new CoordinatorCommand.Busy(why, Replies.RETRY_AFTER));
+      return Behaviors.same();
+    }
     boolean sliced = Slice.isOrder(use.request());
     // An entry that was asked for alone keeps that request's outcome, such as a veto.
     boolean askedAlone =
@@ -98,6 +109,10 @@ public final class MandateRouter<M> {
     RequestState before = now.isOpen() ? openMandates.put(id, now) : openMandates.remove(id);
     if (!now.isOpen()) {
       claims.forget(id);
+      inherited.remove(id);
+    } else if (index.isUnread(id)
+        && RequestKind.of(now.resolved().request()) == RequestKind.BATCH) {
+      inherited.add(id);
     }
     if (before == null || !now.equalsApartFromSlots(before)) {
       openUses
@@ -133,11 +148,11 @@ public final class MandateRouter<M> {
     if (notice.use().signature().isEmpty()) {
       claims.free(mandateId, id);
     }
-    // After a restart, an entry whose signature is committed may end before its batch is read.
-    if ((mandate != null || wasOpen) && ofBatch && notice.use().signature().isPresent()) {
-      index
-          .running(mandateId)
-          .ifPresent(batch -> batch.tell(new RequestCommand.EntrySigned(slots)));
+    // After a restart, a signed entry may end, or be read, before its batch is read.
+    boolean batchIsOpen = mandate != null || index.isUnread(mandateId);
+    if ((batchIsOpen || wasOpen) && ofBatch && notice.use().signature().isPresent()) {
+      var _ = batchIsOpen && claims.claim(mandateId, slots, id); // Until the batch has stored them.
+      requests.child(mandateId).tell(new RequestCommand.EntrySigned(slots));
     }
     return Behaviors.same();
   }

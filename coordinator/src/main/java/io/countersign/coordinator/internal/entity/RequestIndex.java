@@ -64,6 +64,9 @@ public final class RequestIndex {
   /** Ended requests that are not read yet and may be for a configuration record, oldest first. */
   private final Set<Octets> unreadChanges = new LinkedHashSet<>();
 
+  /** The recently ended requests of the journal that are not read yet. */
+  private final Set<Octets> unreadEnded = new HashSet<>();
+
   /** True if the journal is queried for requests that are not in this index. */
   private final boolean asksJournal;
 
@@ -95,6 +98,7 @@ public final class RequestIndex {
     for (Octets id : ended) {
       if (known.add(id)) {
         toRemember.add(id);
+        unreadEnded.add(id);
         unreadChanges.add(id);
       }
     }
@@ -229,6 +233,16 @@ public final class RequestIndex {
    */
   public boolean isRecovered() {
     return !isReading() && unreadChanges.isEmpty();
+  }
+
+  /** Returns true for an open request of the journal that is not recovered yet. */
+  boolean isUnread(Octets id) {
+    return unread.contains(id);
+  }
+
+  /** Returns true once the journal's open and recently ended requests have all been read. */
+  boolean hasReadAll() {
+    return unread.isEmpty() && unreadEnded.isEmpty();
   }
 
   Collection<Octets> openIds() {
@@ -387,6 +401,7 @@ public final class RequestIndex {
 
   private void setRead(Octets id) {
     unread.remove(id);
+    unreadEnded.remove(id);
     unreadChanges.remove(id);
   }
 
