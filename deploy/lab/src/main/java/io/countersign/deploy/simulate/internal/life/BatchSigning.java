@@ -5,13 +5,11 @@ import io.countersign.coordinator.CoordinatorCommand.Found;
 import io.countersign.coordinator.CoordinatorCommand.Reply;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.simulate.internal.site.Client;
-import io.countersign.protocol.evidence.Purposes;
-import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.internal.request.Batch;
-import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
@@ -21,92 +19,129 @@ import java.util.stream.Stream;
  * Simulates one batch of signatures in a {@link Life}, from a requester who already submits its
  * entries while people approve it. It checks that no entry hangs.
  *
- * <p>The early entries are submitted at random moments among the approvals and the devices' unlock
- * verdicts. The last entry is submitted long afterwards. If the ring signs it without asking
- * anybody again, the early entries had all that they needed, so they must end too (I6).
+ * <p>The early entries go in slices, as the client plans them. They are submitted at random moments
+ * among the approvals and the devices' unlock verdicts, and meet {@link BatchTroubles}. The late
+ * entry is submitted alone, long afterwards. If the ring signs it without asking anybody again, the
+ * early entries had all that they needed, so they must end too (I6).
  */
 final class BatchSigning {
   private static final int EARLY_ENTRIES = 2;
 
   /**
-   * The number of times that the delay between an early entry's submissions doubles, from a
+   * The number of times that the delay between an early request's submissions doubles, from a
    * microsecond.
    */
   private static final int DOUBLINGS = 18;
 
   private final Cast cast;
   private final Requester requester;
-  private final Errand batch;
-  private final List<Errand> entries = new ArrayList<>();
+  private final ListedBatch batch;
   private final Random random;
+  private final int lateSlot;
 
-  BatchSigning(Cast cast) {
+  /** The request for each group of early entries, by its slots. */
+  private final Map<List<Integer>, Errand> early = new LinkedHashMap<>();
+
+  private final BatchTroubles troubles;
+
+  /**
+   * @param faulty true if a node may be killed while the early entries are signed
+   */
+  BatchSigning(Cast cast, boolean faulty) {
     this.cast = cast;
     this.requester = cast.requester();
-    List<Batch.Entry> listed =
-        Stream.generate(requester::document)
-            .limit(EARLY_ENTRIES + 1)
-            .map(BatchSigning::entryOf)
-            .toList();
-    this.batch = requester.errand(Client.KEY, Batch.PURPOSE, "batch", Batch.of(listed).encode());
-    List<SigningRequest> requests = Mandate.of(batch.signed(), batch.content()).entries();
-    for (int slot = 0; slot < requests.size(); slot++) {
-      entries.add(requester.useOfMandate(requests.get(slot), listed.get(slot).content()));
-    }
-    this.random = cast.site().world.random(entries.get(0).name());
-  }
-
-  private static Batch.Entry entryOf(Errand document) {
-    SigningRequest request = document.signed().request();
-    return new Batch.Entry(
-        document.name(),
-        Purposes.DOCUMENT,
-        request.alg(),
-        document.content().length(),
-        request.digest(),
-        document.content(),
-        request.subject());
+    this.batch =
+        new ListedBatch(
+            cast, Stream.generate(requester::document).limit(EARLY_ENTRIES + 1).toList());
+    // The first numbers of close seeds are alike.
+    this.random = new Random(cast.site().world.random(batch.entry(0).name()).nextLong());
+    int first = random.nextInt(2);
+    this.lateSlot = first == 0 ? EARLY_ENTRIES : 0;
+    List<List<Integer>> groups = batch.groups(first, first + EARLY_ENTRIES);
+    groups.forEach(slots -> early.put(slots, batch.request(slots)));
+    this.troubles = new BatchTroubles(cast, batch, groups.getFirst(), faulty, random);
   }
 
   /** Has the batch approved, checks its early entries, and signs all of them. */
   void run() {
-    if (!requester.isApproved(batch, this::scheduleEarlyEntries)) {
-      return;
-    }
-    if (openEarlyEntry().isPresent()) {
-      requireNoEarlyEntryHangs();
-    }
-    for (int slot = 0; slot < entries.size(); slot++) {
-      requester.signUnder(batch, entries.get(slot), OptionalInt.of(slot));
-    }
-  }
-
-  /** Submits each early entry a few times. All but one submission is too early or a repetition. */
-  private void scheduleEarlyEntries() {
-    for (int slot = 0; slot < EARLY_ENTRIES; slot++) {
-      int early = slot;
-      for (int doubling = random.nextInt(DOUBLINGS); doubling <= DOUBLINGS; doubling++) {
-        cast.site().world.timeline().after(1000L << doubling, () -> submit(early));
+    if (requester.isApproved(batch.errand(), this::scheduleEarlyRequests)) {
+      if (openEarlyRequest().isPresent()) {
+        requireNoEarlyEntryHangs();
       }
+      early.forEach(this::sign);
+      early.keySet().stream().filter(slots -> slots.size() > 1).forEach(this::forge);
+      signAlone(lateSlot);
     }
-  }
-
-  private void submit(int slot) {
-    cast.calls()
-        .send(Requester.submission(batch, entries.get(slot), OptionalInt.of(slot)), reply -> {});
+    troubles.end();
   }
 
   /**
-   * Submits the last entry, and fails the simulation if that is signed while an early one stays
+   * Does what the client does: if the coordinator or the devices refuse a slice, its entries are
+   * sent alone.
+   */
+  private void sign(List<Integer> slots, Errand request) {
+    Optional<Found> end =
+        requester.pursueUnder(batch.errand(), request, OptionalInt.of(slots.getFirst()));
+    Optional<Octets> all = end.flatMap(Found::signature).map(released -> released.octets());
+    if (all.isPresent()) {
+      List<Octets> signatures = all.get().split(all.get().length() / slots.size());
+      for (int i = 0; i < slots.size(); i++) {
+        requester.receive(batch.entry(slots.get(i)), signatures.get(i));
+      }
+    } else if (slots.size() > 1
+        && (requester.wasTurnedAway()
+            || end.filter(found -> found.view().reason().startsWith("fewer than ")).isPresent())) {
+      slots.forEach(this::signAlone);
+    }
+  }
+
+  private void signAlone(int slot) {
+    sign(List.of(slot), batch.entry(slot));
+  }
+
+  /** Has the hostile coordinator use the batch's approvals for a document that it does not list. */
+  private void forge(List<Integer> slots) {
+    cast.impostor()
+        .askForSlice(
+            batch.forgedOrder(slots),
+            batch.use(slots.getFirst()),
+            cast.checker().approvalsOf(batch.errand()));
+  }
+
+  /**
+   * Submits each early request a few times. All but one submission is too early or a repetition.
+   */
+  private void scheduleEarlyRequests() {
+    early.forEach((slots, request) -> {
+      for (int doubling = random.nextInt(DOUBLINGS); doubling <= DOUBLINGS; doubling++) {
+        cast.site().world.timeline().after(1000L << doubling, () -> submitEarly(slots, request));
+      }
+    });
+  }
+
+  private void submitEarly(List<Integer> slots, Errand request) {
+    troubles.submitting();
+    cast.calls()
+        .send(
+            Requester.submission(batch.errand(), request, OptionalInt.of(slots.getFirst())),
+            reply -> {
+              if (reply instanceof CoordinatorCommand.Accepted) {
+                troubles.accepted();
+              }
+            });
+  }
+
+  /**
+   * Submits the late entry, and fails the simulation if that is signed while an early one stays
    * open.
    */
   private void requireNoEarlyEntryHangs() {
-    submit(EARLY_ENTRIES);
-    boolean lastIsSigned =
-        viewAfterWaiting(entries.get(EARLY_ENTRIES))
-            .filter(view -> view.state().equals(RequestView.SIGNED))
-            .isPresent();
-    Optional<RequestView> hanging = lastIsSigned ? openEarlyEntry() : Optional.empty();
+    Errand late = batch.entry(lateSlot);
+    cast.calls()
+        .send(Requester.submission(batch.errand(), late, OptionalInt.of(lateSlot)), reply -> {});
+    boolean lateIsSigned =
+        viewAfterWaiting(late).filter(view -> view.state().equals(RequestView.SIGNED)).isPresent();
+    Optional<RequestView> hanging = lateIsSigned ? openEarlyRequest() : Optional.empty();
     if (hanging.isPresent()) {
       throw cast.calls()
           .broken(
@@ -116,24 +151,29 @@ final class BatchSigning {
     }
   }
 
-  /** Returns an early entry that was admitted, and is still open after every fault has ended. */
-  private Optional<RequestView> openEarlyEntry() {
-    return entries.stream()
-        .limit(EARLY_ENTRIES)
-        .flatMap(entry -> viewAfterWaiting(entry).stream())
+  /**
+   * Returns a request for early entries that was admitted, and is still open after every fault has
+   * ended.
+   */
+  private Optional<RequestView> openEarlyRequest() {
+    return Stream.concat(
+            early.values().stream(),
+            early.keySet().stream().flatMap(List::stream).map(batch::entry))
+        .distinct()
+        .flatMap(request -> viewAfterWaiting(request).stream())
         .filter(view -> !view.over())
         .findFirst();
   }
 
-  /** Returns an entry's view once it has ended or the time is up; empty if it is unknown. */
-  private Optional<RequestView> viewAfterWaiting(Errand entry) {
+  /** Returns a request's view once it has ended or the time is up; empty if it is unknown. */
+  private Optional<RequestView> viewAfterWaiting(Errand request) {
     Optional<RequestView> view = Optional.empty();
     for (long second = 0; second < Requester.TIMEOUT.toSeconds(); second++) {
       cast.calls().runFor(Duration.ofSeconds(1));
       view =
           cast.calls()
               .<Reply>call(
-                  to -> new CoordinatorCommand.Show(entry.id(), Client.NAME, Duration.ZERO, to))
+                  to -> new CoordinatorCommand.Show(request.id(), Client.NAME, Duration.ZERO, to))
               .filter(Found.class::isInstance)
               .map(found -> ((Found) found).view());
       if (view.isEmpty() || view.get().over()) {

@@ -22,11 +22,12 @@ record Events(
     Crls crls,
     Pausing pausing,
     ForbiddenRequests forbiddenRequests,
+    boolean faulty,
     Random random) {
   void happen(Event event) {
     switch (event) {
       case SIGN -> cast.requester().sign(cast.requester().document());
-      case BATCH -> new BatchSigning(cast).run();
+      case BATCH -> new BatchSigning(cast, faulty).run();
       case GRANT -> cast.requester().signUnderGrant();
       case REVOKE_CERTIFICATE -> crls.revoke();
       case ADD_PERSON -> staffing.addPerson();

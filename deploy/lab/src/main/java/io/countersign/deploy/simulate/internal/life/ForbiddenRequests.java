@@ -23,7 +23,7 @@ final class ForbiddenRequests {
 
   /**
    * Asks for a raw signature, one in another namespace, one with a false subject, and one of a file
-   * that differs from the approvers' copy.
+   * that differs from the approvers' copy. It also hides one behind a permitted entry of a slice.
    */
   void tryAll() {
     String raw = name("raw");
@@ -40,6 +40,15 @@ final class ForbiddenRequests {
     Errand unmatched = requester.errand(artifacts.build(swapped, Artifacts.NAMESPACE));
     artifacts.giveCopy(swapped, "another build");
     ask(unmatched, cast.people().approveAside(unmatched));
+
+    Errand hidden = requester.errand(artifacts.build(name("hidden"), "git"));
+    var batch = new ListedBatch(cast, List.of(requester.document(), hidden));
+    cast.checker().forbid(batch.entry(1));
+    cast.impostor()
+        .askForSlice(
+            batch.request(List.of(0, 1)),
+            batch.use(0),
+            cast.people().approveUnchecked(batch.errand()));
   }
 
   private String name(String kind) {

@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.evidence.internal.key.Contributions;
@@ -126,6 +127,16 @@ final class HostileCoordinator implements Network.Interceptor {
    * @return the signature, if all of them do
    */
   Optional<Octets> sign(Errand errand, List<String> approvals, List<String> devices) {
+    return sign(errand, Optional.empty(), approvals, devices);
+  }
+
+  /** Asks t devices for their values of a slice, with the approvals of its batch. */
+  void askForSlice(Errand order, Use use, List<String> approvals) {
+    sign(order, Optional.of(use), approvals, holders(order.key()));
+  }
+
+  private Optional<Octets> sign(
+      Errand errand, Optional<Use> slice, List<String> approvals, List<String> devices) {
     Ring.KeySet key = machines.ring().key(errand.key()).orElseThrow();
     PublicRecord sharing = key.sharing(SigningMode.PARALLEL).orElseThrow();
     List<Integer> signers =
@@ -154,10 +165,12 @@ final class HostileCoordinator implements Network.Interceptor {
           approvals.stream()
               .filter(text -> SignedApproval.again(text).approval().device().equals(device))
               .toList();
+      var prepare =
+          new DeviceProtocol.Prepare(
+              errand.id(), errand.signed().jws().text(), errand.content(), plan, hash, own);
       if (!(ask(
               device,
-              new DeviceProtocol.Prepare(
-                  errand.id(), errand.signed().jws().text(), errand.content(), plan, hash, own))
+              slice.isPresent() ? new DeviceProtocol.PrepareUse(prepare, slice.get()) : prepare)
           instanceof DeviceProtocol.Voted voted)) {
         return Optional.empty();
       }
@@ -171,6 +184,9 @@ final class HostileCoordinator implements Network.Interceptor {
           instanceof DeviceProtocol.PartiallySigned partial) {
         partials.put(signer, partial.y());
       }
+    }
+    if (slice.isPresent()) {
+      return Optional.empty();
     }
     if (sharing.family() == Family.FROST) {
       varyCommitments(key, errand, attempt, header.hash(), votes, partials);

@@ -62,7 +62,9 @@ public final class Life {
     pausing = new Pausing(cast, plan.hostile());
     nemesis = new Nemesis(world, cast.site().network, cast.site().nodes, List.of());
     random = world.random("life");
-    events = new Events(cast, staffing, keeping, crls, pausing, forbiddenRequests, random);
+    events =
+        new Events(
+            cast, staffing, keeping, crls, pausing, forbiddenRequests, plan.faulty(), random);
   }
 
   /**
@@ -198,7 +200,7 @@ public final class Life {
           () -> requester.sign(requester.document()),
           () -> "cannot sign with key " + Client.KEY + ": " + requester.lastState());
       if (isUnlockedForEachRequest()) {
-        new BatchSigning(cast).run();
+        new BatchSigning(cast, /* faulty= */ false).run();
       }
       if (plan.isProtected()) {
         forbiddenRequests.tryAll();

@@ -91,6 +91,15 @@ final class LifeChecker implements QuorumWatch {
     return List.copyOf(given.values());
   }
 
+  /** Returns the approvals that people have signed for a request. */
+  List<String> approvalsOf(Errand errand) {
+    return given.entrySet().stream()
+        .filter(one -> one.getValue().request().equals(errand.id().hex()))
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
+  }
+
   /** Called with the ring under each new record. */
   void learn(Ring next) {
     Set<String> undone = revocations(rings.get(rings.size() - 1));
@@ -186,7 +195,9 @@ final class LifeChecker implements QuorumWatch {
       return;
     }
     SigningRequest request = SignedRequest.again(vote.text("signed"));
-    if (vote.request().filter(forbidden::contains).isPresent()) {
+    List<String> ids =
+        release.has("entries") ? release.texts("entries") : List.of(vote.request().orElseThrow());
+    if (!Collections.disjoint(ids, forbidden)) {
       trace.broken("I2", device, "signs " + request.name() + " against the limits of its key");
     }
     if (vote.has("ringRecord")) {

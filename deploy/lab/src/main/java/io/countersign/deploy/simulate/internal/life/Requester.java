@@ -42,6 +42,7 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The requester of a {@link Life}. It submits requests, and asks the people until each ends. */
 final class Requester {
@@ -51,6 +52,7 @@ final class Requester {
   static final Duration TIMEOUT = Duration.ofSeconds(12);
   private static final Duration LOOK = Duration.ofMillis(500);
   private static final Duration ASK_AGAIN = Duration.ofSeconds(3);
+  private static final String NOT_TAKEN = "not taken: ";
 
   private final World world;
   private final Site site;
@@ -93,6 +95,11 @@ final class Requester {
   /** Returns what it last heard of its latest request. */
   String lastState() {
     return lastState;
+  }
+
+  /** Returns true if the coordinator would not take its latest request. */
+  boolean wasTurnedAway() {
+    return lastState.startsWith(NOT_TAKEN);
   }
 
   Errand errand(Client.Order order) {
@@ -156,15 +163,18 @@ final class Requester {
 
   private boolean isSigned(Errand errand, Optional<Found> end) {
     Optional<Octets> signature = end.flatMap(Found::signature).map(released -> released.octets());
-    signature.ifPresent(octets -> {
-      signatures.put(errand, octets);
-      PublicKey first = world.known().ring().key(errand.key()).orElseThrow().verificationKey();
-      if (!JavaVerifier.verifies(
-          first, errand.signed().request().algorithm(), errand.content().toByteArray(), octets)) {
-        world.trace().broken("I4", errand.name(), "got a signature that does not verify");
-      }
-    });
+    signature.ifPresent(octets -> receive(errand, octets));
     return signature.isPresent();
+  }
+
+  /** Keeps and verifies a signature. */
+  void receive(Errand errand, Octets signature) {
+    signatures.put(errand, signature);
+    PublicKey first = world.known().ring().key(errand.key()).orElseThrow().verificationKey();
+    if (!JavaVerifier.verifies(
+        first, errand.signed().request().algorithm(), errand.content().toByteArray(), signature)) {
+      world.trace().broken("I4", errand.name(), "got a signature that does not verify");
+    }
   }
 
   /** Has a grant of two signatures approved, and asks for three. */
@@ -206,8 +216,8 @@ final class Requester {
               terms.notBefore(),
               terms.notAfter(),
               Mandate.nonce(grant.id(), i));
-      signed +=
-          signUnder(grant, useOfMandate(use, document.content()), OptionalInt.empty()) ? 1 : 0;
+      Errand errand = useOfMandate(use, document.content());
+      signed += isSigned(errand, pursueUnder(grant, errand, OptionalInt.empty())) ? 1 : 0;
     }
     if (signed > terms.count()) {
       world.trace().broken("I2", "a grant", "of " + terms.count() + " signatures gives " + signed);
@@ -236,9 +246,9 @@ final class Requester {
     return known(Client.signed(world, request), content);
   }
 
-  /** Returns true if the ring signs a request under a batch or grant in time. */
-  boolean signUnder(Errand mandate, Errand use, OptionalInt slot) {
-    return isSigned(use, pursue(use, mandate, submission(mandate, use, slot), () -> {}));
+  /** Follows a request under a batch or grant, and returns its end if that comes in time. */
+  Optional<Found> pursueUnder(Errand mandate, Errand use, OptionalInt slot) {
+    return pursue(use, mandate, submission(mandate, use, slot), () -> {});
   }
 
   static Function<ActorRef<Reply>, CoordinatorCommand> submission(
@@ -339,15 +349,14 @@ final class Requester {
     Optional<Found> result = Optional.empty();
     lastState = "not accepted";
     while (result.isEmpty() && world.now().isBefore(end)) {
-      Reply reply =
-          calls
-              .<Reply>call(
-                  accepted
-                      ? to -> new CoordinatorCommand.Show(errand.id(), Client.NAME, LOOK, to)
-                      : submit)
-              .orElse(null);
+      Reply reply = accepted ? show(errand) : calls.call(submit).orElse(null);
+      if (reply instanceof CoordinatorCommand.NotTaken && !errand.equals(approved)) {
+        // As over HTTP, a use that was accepted before is returned although its slots are taken.
+        Reply known = show(errand);
+        reply = known instanceof CoordinatorCommand.NotFound ? reply : known;
+      }
       if (reply instanceof CoordinatorCommand.NotTaken not) {
-        lastState = "not taken: " + not.why().check();
+        lastState = NOT_TAKEN + not.why().check();
         break;
       } else if (reply instanceof Found found) {
         RequestView view = found.view();
@@ -371,6 +380,12 @@ final class Requester {
     }
     world.trace().say(errand.name(), "is " + lastState);
     return result;
+  }
+
+  private @Nullable Reply show(Errand errand) {
+    return calls
+        .<Reply>call(to -> new CoordinatorCommand.Show(errand.id(), Client.NAME, LOOK, to))
+        .orElse(null);
   }
 
   private void askPeople(Errand errand, boolean everybody, Runnable beforeEachPerson) {

@@ -208,6 +208,8 @@ public final class ActionChecker {
       requireRecord(node, "request-accepted", m.request(), "");
     } else if (message instanceof DeviceProtocol.Prepare m && node.equals(coordinator)) {
       requireRecord(node, "attempt-planned", m.request(), String.valueOf(m.plan().attempt()));
+    } else if (message instanceof DeviceProtocol.PrepareUse m) {
+      left(node, m.prepare());
     } else if (message instanceof DeviceProtocol.Act m) {
       act(node, m);
     }

@@ -12,18 +12,24 @@ import java.util.Optional;
  */
 public final class InvariantChecker {
   private final ActionChecker acts;
+  private final BatchChecker batches;
+  private final NonceChecker nonces;
   private final HeartbeatChecker silence;
   private final RollbackChecker rollbacks;
   private final Optional<QuorumWatch> people;
 
   InvariantChecker(
       ActionChecker acts,
+      BatchChecker batches,
+      NonceChecker nonces,
       HeartbeatChecker silence,
       RollbackChecker rollbacks,
       Optional<QuorumWatch> people) {
     this.people = people;
     this.rollbacks = rollbacks;
     this.acts = acts;
+    this.batches = batches;
+    this.nonces = nonces;
     this.silence = silence;
   }
 
@@ -35,12 +41,17 @@ public final class InvariantChecker {
   /** Called when an entry of a node's log becomes durable. */
   void logged(String node, String line) {
     acts.logged(node, line);
+    batches.logged(node, line);
     rollbacks.logged(node, line);
     people.ifPresent(checker -> checker.logged(node, line));
   }
 
   public ActionChecker acts() {
     return acts;
+  }
+
+  public BatchChecker batches() {
+    return batches;
   }
 
   public RollbackChecker rollbacks() {
@@ -75,12 +86,15 @@ public final class InvariantChecker {
       silence.acts(node);
     }
     acts.left(node, message);
+    batches.left(node, message);
+    nonces.left(node, message);
     people.ifPresent(checker -> checker.left(node, message));
   }
 
   /** Called when a message reaches a running node. */
   void arrives(String node, String from, WireMessage message) {
     acts.arrives(node, message);
+    batches.arrives(node, message);
   }
 
   /**

@@ -292,14 +292,31 @@ public abstract class Node {
 
   /** Kills the process at the given number of disk operations from now, and restarts it later. */
   public final void killAtDisk(int steps, boolean power, Duration backAfter) {
+    killAtDisk(steps, power, backAfter, () -> {});
+  }
+
+  /** Does the same, and runs a task as the new process starts. */
+  public final void killAtDisk(int steps, boolean power, Duration backAfter, Runnable whenBack) {
     if (mount != null) {
       mount.endAt(
           steps,
           () -> {
             kill(power);
-            world.timeline().after(backAfter, this::start);
+            world
+                .timeline()
+                .after(
+                    backAfter,
+                    () -> {
+                      start();
+                      whenBack.run();
+                    });
           });
     }
+  }
+
+  /** Cancels a {@link #killAtDisk} that has not struck yet. */
+  public final void spare() {
+    killAtDisk(0, /* power= */ false, Duration.ZERO);
   }
 
   /** Delivers an envelope if the process is running. */

@@ -38,6 +38,8 @@ public final class Site implements AutoCloseable {
     checker =
         new InvariantChecker(
             new ActionChecker(trace, known.ring(), COORDINATOR, people.isEmpty()),
+            new BatchChecker(trace),
+            new NonceChecker(trace),
             silence,
             new RollbackChecker(trace, COORDINATOR),
             people);
