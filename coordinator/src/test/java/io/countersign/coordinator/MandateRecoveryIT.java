@@ -20,8 +20,11 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -271,5 +274,63 @@ class MandateRecoveryIT {
 
   private static String check(CoordinatorCommand.Reply reply) {
     return ((CoordinatorCommand.NotTaken) reply).why().check();
+  }
+
+  @Test
+  void noRestartLetsAnEntryOfASignedSliceBeSignedAgain(@TempDir Path folder) {
+    Mandate batch = samples.batch(5);
+    Octets id = batch.parent().id();
+    SignedRequest order = samples.order(batch, 0, 0, 1, 2);
+    Path live = folder.resolve("live");
+    AtomicBoolean copies = new AtomicBoolean();
+    List<Path> crashes = new CopyOnWriteArrayList<>();
+    FaultyStore.Fault copy =
+        step -> {
+          if (step == FaultyStore.Step.BEFORE_WRITE && copies.get()) {
+            Path crash = folder.resolve("crash-" + crashes.size());
+            try (Stream<Path> files = Files.walk(live)) {
+              for (Path file : files.toList()) {
+                Files.copy(file, crash.resolve(live.relativize(file)));
+              }
+            }
+            crashes.add(crash);
+          }
+        };
+    try (FakeNet net = new FakeNet(RING)) {
+      try (TestCoordinator first =
+          TestCoordinator.start(
+              RING, net, live, PatientLimits.DEFAULT, disk -> new FaultyStore(disk, copy))) {
+        first.submit(batch.parent(), batch.content().toByteArray());
+        awaitApproval(first, batch);
+        copies.set(true);
+        TestCoordinator.await(
+            first.ask(to ->
+                new CoordinatorCommand.SubmitUse(
+                    order, MandateSamples.content(0, 1, 2), id, OptionalInt.of(0), to)));
+        assertThat(first.found(order.id(), TIMEOUT).signature()).isPresent();
+        first.found(id, Duration.ofSeconds(1));
+      }
+      // The first copy lacks the order.
+      assertThat(crashes).hasSizeGreaterThan(2);
+      SignedRequest alone = samples.use(batch, 1, 1);
+      for (Path crash : crashes.subList(1, crashes.size())) {
+        try (TestCoordinator next = TestCoordinator.start(RING, net, crash)) {
+          // A burst, so that some arrive while the journal is being read.
+          var replies =
+              IntStream.range(0, 2000)
+                  .mapToObj(_ -> {
+                    LockSupport.parkNanos(200_000);
+                    return next.ask(to ->
+                        new CoordinatorCommand.SubmitUse(
+                            alone, MandateSamples.document(1), id, OptionalInt.of(1), to));
+                  })
+                  .toList();
+          assertThat(replies)
+              .noneMatch(
+                  reply -> TestCoordinator.await(reply) instanceof CoordinatorCommand.Accepted);
+          assertThat(next.found(order.id(), TIMEOUT).signature()).isPresent();
+        }
+      }
+    }
   }
 }

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * The request that has each slot of the open batches, from its admission on. A batch stores a slot
- * only after its signature, so its own state cannot keep two requests from signing one entry (I6).
- * Not thread-safe.
+ * Records which request was admitted for each slot of an open batch. A batch stores a slot only
+ * after its signature, so its own state cannot keep two requests from signing one entry (I6). Not
+ * thread-safe.
  */
 final class SlotClaims {
   private final Map<Octets, Map<Integer, Octets>> byBatch = new HashMap<>();
