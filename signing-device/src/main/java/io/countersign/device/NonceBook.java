@@ -42,13 +42,15 @@ final class NonceBook implements AutoCloseable {
   private static final Duration PER_MEBIBYTE = Duration.ofSeconds(4);
 
   /**
-   * The most pairs of nonces. A restored memory snapshot answers twice for each, and from 253 pairs
-   * on a forgery would need no search at all.
+   * The most pairs of nonces. A restored memory snapshot answers twice for each, which allows a
+   * forgery, and from 253 pairs on one without any search. So snapshots stay forbidden: this limit
+   * is no safe margin.
    */
   static final int MAX_OPEN = 192;
 
   /**
-   * Leaves 64 pairs for single requests. A coordinator runs no more, so an older one is abandoned.
+   * Keeps slices from taking the last 64 pairs. A coordinator runs no more at once, so a third
+   * means that the oldest was abandoned.
    */
   private static final int MAX_SLICES = 2;
 
@@ -103,15 +105,18 @@ final class NonceBook implements AutoCloseable {
     expire();
     Optional.ofNullable(open.remove(request)).ifPresent(Open::erase);
     List<Open> slices = open.values().stream().filter(one -> one.nonces().size() > 1).toList();
-    if (messages.size() > 1 && slices.size() >= MAX_SLICES) {
-      erase(one -> one.header().equals(slices.getFirst().header()));
-    }
+    Predicate<Open> displaced =
+        one ->
+            messages.size() > 1
+                && slices.size() >= MAX_SLICES
+                && one.header().equals(slices.getFirst().header());
     List<Octets> all = new ArrayList<>(messages);
-    open.values().forEach(one -> all.addAll(one.messages()));
+    open.values().stream().filter(displaced.negate()).forEach(one -> all.addAll(one.messages()));
     if (all.size() > MAX_OPEN || all.stream().mapToLong(Octets::length).sum() > MAX_MESSAGE_BYTES) {
       throw new RefusalException(
           Refusal.busy("too many Ed25519 attempts wait for their votes", RETRY_MILLIS));
     }
+    erase(displaced);
     Duration end =
         monotonic
             .get()

@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.internal.key.Contributions;
 import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.internal.ed25519.NonceCommitment;
 import io.countersign.protocol.internal.ed25519.Point;
+import io.countersign.protocol.internal.ed25519.Scalars;
 import io.countersign.protocol.thresholdrsa.CombineResult;
 import io.countersign.protocol.thresholdrsa.Culprit;
 import io.countersign.protocol.thresholdrsa.FrostFixture;
@@ -23,6 +24,7 @@ import java.math.BigInteger;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -143,6 +145,15 @@ class NonceBookTest {
                     key.record(), own, Map.of(1, ones.get(i), 2, Octets.of(wrong)), message))
             .isEqualTo(new CombineResult.BadPartials(List.of(new Culprit(2, "partial:wrong"))));
       }
+      byte[] unreduced = twos.get(i).toByteArray();
+      BigInteger z = Scalars.decode(Arrays.copyOf(unreduced, Scalars.BYTES)).add(Scalars.ORDER);
+      for (int at = 0; at < Scalars.BYTES; at++) {
+        unreduced[at] = z.shiftRight(at * Byte.SIZE).byteValue();
+      }
+      assertThat(
+              SliceEntries.combine(
+                  key.record(), own, Map.of(1, ones.get(i), 2, Octets.of(unreduced)), message))
+          .isEqualTo(new CombineResult.BadPartials(List.of(new Culprit(2, "partial:wrong"))));
     }
     assertThat(first.apply(commitments)).isEqualTo(Octets.join(ones));
     Octets others = started().commit(header.octets(), header, messages(3));
@@ -170,6 +181,30 @@ class NonceBookTest {
                 key.record(),
                 key.share(1, Engines.best())))
         .hasMessageContaining("were used, have expired");
+  }
+
+  @Test
+  void aSliceThatIsRefusedErasesNoOther() {
+    book = started();
+    Octets oldest = book.commit(header(1).octets(), header(1), messages(2));
+    book.commit(header(2).octets(), header(2), messages(2));
+    for (int i = 0; i < NonceBook.MAX_OPEN - 4; i++) {
+      book.commit(Octets.of(new byte[i]), HEADER, List.of(REQUEST));
+    }
+
+    assertThatThrownBy(() -> book.commit(header(3).octets(), header(3), messages(3)))
+        .hasMessageContaining("too many Ed25519 attempts");
+
+    Octets others = started().commit(header(1).octets(), header(1), messages(2));
+    assertThat(
+            book.sign(
+                    header(1).octets(),
+                    header(1),
+                    Map.of(1, oldest, 2, others),
+                    key.record(),
+                    key.share(1, Engines.best()))
+                .split(FrostNonces.ENTRY_BYTES))
+        .hasSize(2);
   }
 
   private NonceBook started() {

@@ -34,15 +34,13 @@ public final class SliceEntries {
       Map<Integer, Octets> commitments,
       Map<Integer, Octets> partials,
       Octets message) {
-    List<Octets> stated = partials.values().stream().map(SliceEntries::stated).distinct().toList();
-    BigInteger z =
-        partials.values().stream()
-            .map(SliceEntries::share)
-            .reduce(BigInteger.ZERO, BigInteger::add);
+    List<Octets> claims = partials.values().stream().map(SliceEntries::stated).distinct().toList();
+    List<BigInteger> shares = partials.values().stream().map(SliceEntries::share).toList();
+    BigInteger z = shares.stream().reduce(BigInteger.ZERO, BigInteger::add);
     Octets sum =
-        Octets.join(List.of(stated.getFirst().range(0, Point.BYTES), Octets.of(Scalars.encode(z))));
-    return verified(record, stated.getFirst(), sum, Optional.of(message))
-        .filter(_ -> stated.size() == 1)
+        Octets.join(List.of(claims.getFirst().range(0, Point.BYTES), Octets.of(Scalars.encode(z))));
+    return verified(record, claims.getFirst(), sum, Optional.of(message))
+        .filter(_ -> claims.size() == 1 && shares.stream().allMatch(SliceEntries::isReduced))
         .<CombineResult>map(CombineResult.Combined::new)
         .orElseGet(() -> blame(record, commitments, partials, message));
   }
@@ -59,6 +57,7 @@ public final class SliceEntries {
     new TreeMap<>(partials)
         .forEach((device, partial) -> {
           if (!stated(partial).equals(Octets.of(signing.commitmentAndChallenge()))
+              || !isReduced(share(partial))
               || !signing.isValidShare(
                   device, FrostRecords.publicShare(record, device), share(partial))) {
             culprits.add(new Culprit(device, "partial:wrong"));
@@ -75,21 +74,24 @@ public final class SliceEntries {
   public static Optional<Signature> verified(
       PublicRecord record, Octets stated, Octets signature, Optional<Octets> message) {
     byte[] key = FrostRecords.key(record);
-    byte[] commitment = stated.range(0, Point.BYTES).toByteArray();
+    byte[] r = stated.range(0, Point.BYTES).toByteArray();
     BigInteger challenge = number(stated.range(Point.BYTES, STATED_BYTES));
     return Signature.ifVerifies(
         signature.toByteArray(),
-        bytes ->
-            Arrays.equals(commitment, Arrays.copyOf(bytes, Point.BYTES))
-                && message
-                    .map(Octets::toByteArray)
-                    .map(text ->
-                        challenge.equals(SigningPackage.challenge(commitment, key, text))
-                            && Ed25519Keys.verify(key, text, bytes))
-                    .orElseGet(() -> SigningPackage.answers(Point.decode(key), challenge, bytes)));
+        bytes -> {
+          if (!Arrays.equals(r, Arrays.copyOf(bytes, Point.BYTES))) {
+            return false;
+          }
+          if (message.isEmpty()) {
+            return SigningPackage.answers(Point.decode(key), challenge, bytes);
+          }
+          byte[] text = message.get().toByteArray();
+          return challenge.equals(SigningPackage.challenge(r, key, text))
+              && Ed25519Keys.verify(key, text, bytes);
+        });
   }
 
-  /** Returns an RSA signature if it is that of exactly this encoding, with the salt of PSS. */
+  /** Returns an RSA signature if it is that of exactly this padded message, salt included. */
   public static Optional<Signature> verified(
       PublicRecord record, ModularPower power, EncodedMessage message, Octets signature) {
     return Signature.ifVerifies(
@@ -111,6 +113,10 @@ public final class SliceEntries {
 
   private static BigInteger share(Octets partial) {
     return number(partial.range(0, Scalars.BYTES));
+  }
+
+  private static boolean isReduced(BigInteger share) {
+    return share.compareTo(Scalars.ORDER) < 0;
   }
 
   private static BigInteger number(Octets littleEndian) {
