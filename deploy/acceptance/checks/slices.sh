@@ -37,17 +37,19 @@ logged() { entries "$1" | grep -c "\"kind\":\"$2\"" || true; }
 
 # collect_and_kill NAME NODE: collects the release, and kills the node once the serving coordinator has released half of the slices.
 collect_and_kill() {
-  local client before end=$((SECONDS + limit))
+  local client before released end=$((SECONDS + limit))
   before=$(logged "$serving" signature-released)
   "$countersign" sign --list "$1.conf" --wait 10m >"$1.said" 2>&1 3>&- &
   client=$!
   until [ $(($(logged "$serving" signature-released) - before)) -ge $((slices / 2)) ]; do
     [ $SECONDS -lt $end ] || fail "the release is not being signed: $(excerpt "$1.said")"
   done
-  # The command that kills it takes as long as several slices.
+  # Frozen first, because the command that kills it takes as long as several slices.
   kill -STOP "$(pid_of "$2")"
+  released=$(($(logged "$serving" signature-released) - before))
+  [ $released -lt "$slices" ] || fail "the release was signed before $2 could be killed"
   kill_nodes "$2"
-  say "$2 was killed after $(($(logged "$serving" signature-released) - before)) of $slices slices"
+  say "$2 was killed after $released of $slices slices"
   wait $client || fail "exit $? of 'sign --list $1.conf': $(tail -n 5 "$1.said")"
 }
 
@@ -58,7 +60,7 @@ accepted() {
   says 0 'is whole' "$countersign" verify --list "$1.conf" --ring "$people/ring.connection" --require compared=2
 }
 
-# The devices' logs alone name each file, and each was signed in a slice.
+# The devices' logs alone name each file, with far fewer votes than files.
 audited() {
   local device logs=()
   for device in amber basalt cobalt; do logs+=(--log "$nodes/$device"); done

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of a {@link RingView} that it does not index by itself, as a stored state has them. */
+/** What a state file holds of a {@link RingView}, which builds its indexes from these parts. */
 record RestoredView(
     Head head,
     Configuration content,
@@ -20,7 +20,9 @@ record RestoredView(
   static final int VERSION = 1;
 
   /**
-   * @param hashes the hashes of all records, concatenated
+   * @param settled see {@link RingView#settled}
+   * @param setApart see {@link RingPast}, also for {@code offsetsFrom}
+   * @param hashes the hashes of all records, concatenated for storage
    */
   @ReadsUpTo(RestoredView.VERSION)
   @MayLack("offsetsFrom")

@@ -15,9 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies what the evidence of all entries of a slice has in common: the approvals, and the
- * devices' votes and receipts. The latest results are cached, so a release costs these checks once
- * for each slice.
+ * Verifies what the evidence of all entries of a slice has in common: the devices' votes and
+ * receipts. It also keeps the approvers that the first entry's check found. The latest results are
+ * cached, so a release costs these checks once for each slice.
  */
 final class SliceCheck {
   private static final Memo<Shared, SliceCheck> CHECKED = new Memo<>(16, SliceCheck::new);
@@ -27,7 +27,10 @@ final class SliceCheck {
   private final List<Octets> stated;
   private @Nullable Map<String, List<EvidenceReport.Approver>> approvers;
 
-  /** The inputs of the check. The file has no records, list or slot. */
+  /**
+   * The inputs of the check. The file has no records, list or slot. A ring can grow in place, hence
+   * its sequence. Hashing the id alone is enough, and fast.
+   */
   private record Shared(
       Ring ring, long sequence, Ring.KeySet key, SignedRequest order, EvidenceFile file) {
     @Override

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * What a {@link ParallelRound} does differently for a slice. Each signer then sends one value for
- * each entry, one after another, and signs one receipt for them all.
+ * What a {@link ParallelRound} does differently for a slice. Each signer sends the values of all
+ * entries in one message, with one receipt.
  */
 final class SliceRound {
   private static final Duration CHECKING_PER_ENTRY = Duration.ofMillis(100);
@@ -29,7 +29,7 @@ final class SliceRound {
     return CHECKING_PER_ENTRY.multipliedBy(step.resolved().requests().size() - 1L);
   }
 
-  /** Returns the same for the partial signatures. */
+  /** Returns the same for the partial signatures, which are slow only with RSA. */
   static Duration computingTime(TransitionBuilder step) {
     return KeyType.of(step.resolved().key()).needsNonces()
         ? checkingTime(step)
@@ -84,7 +84,10 @@ final class SliceRound {
             .toList();
   }
 
-  /** Returns what the journal keeps: for a slice, only what the signers' identity keys signed. */
+  /**
+   * Returns what the journal keeps: for a slice, only what the signers' identity keys signed, so
+   * each statement takes the place of the values.
+   */
   static Phase.Combining stored(TransitionBuilder step, Phase.Combining values) {
     return step.resolved().slice().isEmpty()
         ? values

@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
  * own reason.
  */
 final class BatchCollector {
-  /** Single entries in progress. Nodes batch their messages and syncs only if there are many. */
+  /** The most requests in progress. With many, nodes send and sync them together. */
   private static final int MOST_AT_ONCE = 64;
 
   private static final int LEAST_AT_ONCE = 8;
@@ -40,7 +40,7 @@ final class BatchCollector {
   /** Slices and long documents in progress. More would exceed a requester's quota of uploads. */
   private static final int UPLOADS = 6;
 
-  /** How often a slice's wait begins again while devices are signing it, or it is next in line. */
+  /** How many more times to wait for a slice that the coordinator is still working on. */
   private static final int EXTRA_WAITS = 8;
 
   /** The start of the reason for a request that too many devices have refused. */
@@ -81,10 +81,9 @@ final class BatchCollector {
       List<Optional<Answer>> results = new ArrayList<>();
       for (List<Integer> slots : groups) {
         Future<List<Answer>> whole = started.next();
+        boolean refused = whole.get().isEmpty();
         for (Future<List<Answer>> part :
-            whole.get().isEmpty()
-                ? start(slots.stream().map(List::of).toList(), threads)
-                : List.of(whole)) {
+            refused ? start(slots.stream().map(List::of).toList(), threads) : List.of(whole)) {
           for (Answer answer : part.get()) {
             each.answered(results.size(), answer);
             results.add(Optional.of(answer));
@@ -186,7 +185,7 @@ final class BatchCollector {
     }
   }
 
-  /** Splits the answer for a slice. Signatures of a wrong length verify under no key. */
+  /** Splits the answer for a slice into one for each entry. The caller verifies the signatures. */
   private List<Answer> ofEntries(Answer slice, List<Integer> slots) {
     ObjectNode view = view(slice);
     RequestStatus whole = slice.status();

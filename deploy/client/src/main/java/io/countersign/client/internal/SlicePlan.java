@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * Divides a batch into the groups of entries that are asked for with one request. The groups follow
- * from the batch alone, so every run on every machine makes the same requests.
+ * from the entries and their key, so every run on every machine makes the same requests.
  */
 public final class SlicePlan {
   private static final Octets PREFIX = Octets.of(Slice.PREFIX.getBytes(StandardCharsets.US_ASCII));
@@ -30,6 +30,7 @@ public final class SlicePlan {
    */
   public static List<List<Integer>> groups(Ring.KeySet key, List<SigningRequest> entries) {
     List<List<Integer>> groups = new ArrayList<>();
+    // Negative room makes the next entry begin a new group.
     long freeBytes = -1;
     long freeChars = -1;
     for (int slot = 0; slot < entries.size(); slot++) {

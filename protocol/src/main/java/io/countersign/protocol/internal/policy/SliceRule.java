@@ -15,7 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Applies to each entry of a {@link Slice} the rules that it would meet alone (I2). */
+/** Applies to each entry of a {@link Slice} the rules that it would meet alone. */
 public final class SliceRule {
   private SliceRule() {}
 
@@ -51,7 +51,10 @@ public final class SliceRule {
     return slice;
   }
 
-  /** Certificates and CRLs have checks of their own, and a serial chain passes on one value. */
+  /**
+   * Returns true if an entry may be in a slice. Certificates and CRLs may not, since they have
+   * checks of their own, and in serial mode the devices pass on only one value.
+   */
   public static boolean takes(Ring.KeySet key, SigningRequest entry) {
     return RequestKind.of(entry).signsFiles() && isParallel(key, entry);
   }

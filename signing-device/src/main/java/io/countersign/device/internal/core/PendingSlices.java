@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * The slices that a device has voted for last, newest first. They are held in memory only, and only
- * under the record by which their entries were checked. Otherwise the coordinator must plan a new
- * attempt, whose entries are checked again (I3).
+ * under the record by which their entries were checked. For a slice that is gone, the coordinator
+ * must plan a new attempt, whose entries are checked again .
  */
 public record PendingSlices(List<Voted> voted) {
   static final PendingSlices NONE = new PendingSlices(List.of());
@@ -29,7 +29,11 @@ public record PendingSlices(List<Voted> voted) {
         Stream.concat(Stream.of(newest), voted.stream()).limit(MAX_KEPT).toList());
   }
 
-  /** Returns the slice of an attempt, or empty if the request is no order for one. */
+  /**
+   * Returns the slice of an attempt, or empty if the request is no order for one.
+   *
+   * @throws RefusalException {@code attempt:retired} if the slice is gone
+   */
   Optional<Voted> of(SigningRequest request, HeaderHash header, Ring ring) {
     Optional<Voted> found =
         voted.stream()

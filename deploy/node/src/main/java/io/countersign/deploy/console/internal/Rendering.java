@@ -18,7 +18,7 @@ import io.countersign.deploy.review.internal.evidence.EvidenceScope;
 import io.countersign.deploy.review.internal.evidence.EvidenceText;
 import io.countersign.deploy.review.internal.evidence.EvidenceView;
 import io.countersign.deploy.review.internal.evidence.ReleaseEvidence;
-import io.countersign.deploy.review.internal.evidence.ReleaseView;
+import io.countersign.deploy.review.internal.evidence.VerifiedRelease;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
@@ -93,7 +93,7 @@ record Rendering(VerifiedRecords records, int maxBytes) {
       EvidenceView evidence,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable EvidenceSignature signature) {}
 
-  private record GoodRelease(boolean good, ReleaseView release) {}
+  private record GoodRelease(boolean good, VerifiedRelease release) {}
 
   private record Bad(boolean good, String check, String detail) {}
 
@@ -231,7 +231,7 @@ record Rendering(VerifiedRecords records, int maxBytes) {
         ReleaseEvidence release = ReleaseEvidence.parse(bytes, MOST_INFLATION * maxBytes);
         if (!posted.object().has("entry")) {
           return Reply.json(
-              new GoodRelease(true, ReleaseView.verified(release, TrustAnchor.of(pin))));
+              new GoodRelease(true, VerifiedRelease.verified(release, TrustAnchor.of(pin))));
         }
         file = release.get(posted.text("entry")).whole();
       } else {

@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 /**
  * Consecutive entries of a {@link Batch} that are signed in one attempt. The requester asks for
  * them with one request of purpose {@code slice}, the <em>order</em>. Its name gives the batch and
- * the slots. The first half of its nonce has a bit for each entry whose document is enclosed, and
- * its content is {@link #PREFIX} followed by those documents.
+ * the slots. The first half of its nonce is a number whose bit j is set if entry j encloses its
+ * document, and its content is {@link #PREFIX} followed by those documents.
  *
  * @param entries the request that each entry would be alone
  */
@@ -61,7 +61,7 @@ public record Slice(List<SigningRequest> entries) {
     return "entries " + (first + 1) + " to " + (first + count) + " of batch " + batch.hex();
   }
 
-  /** Returns the slots that an order names, or none if its name is malformed. */
+  /** Returns the slots that an order names, or none if its name has another form. */
   public static List<Integer> slots(SigningRequest order) {
     return IntStream.range(first(order), number(order, 2)).boxed().toList();
   }
@@ -70,6 +70,7 @@ public record Slice(List<SigningRequest> entries) {
     return Math.max(0, number(order, 1) - 1);
   }
 
+  /** Returns the first or second number in an order's name, or 0. */
   private static int number(SigningRequest order, int group) {
     Matcher name = NAME.matcher(order.name());
     return name.matches() ? Integer.parseInt(name.group(group)) : 0;
@@ -82,11 +83,11 @@ public record Slice(List<SigningRequest> entries) {
 
   /** Returns the entry in one of those slots. */
   public static SigningRequest entry(Mandate batch, SigningRequest order, int slot) {
-    long enclosed = Long.parseUnsignedLong(order.nonce(), 0, Long.SIZE / 4, 16);
+    long enclosed = Long.parseUnsignedLong(order.nonce(), 0, 2 * Long.BYTES, 16);
     return batch.entries().get(slot).enclosing((enclosed >>> (slot - first(order)) & 1) != 0);
   }
 
-  /** Returns an entry's id, which is the same whether it is signed in a slice or alone. */
+  /** Returns an entry's id, which the same request also has when it is sent alone. */
   public static Octets id(SigningRequest entry) {
     return Octets.of(Json.write(entry)).sha256();
   }

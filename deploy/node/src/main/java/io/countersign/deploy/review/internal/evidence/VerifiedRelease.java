@@ -27,8 +27,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON form of a release whose evidence is verified and whole. It holds for the digests in the
- * requests, and says nothing about any particular file.
+ * The JSON form of a release whose evidence is verified and whole. No files are given, so it shows
+ * which digests were signed, and not that a file has one of them.
  *
  * @param after the id of the release that it names as the previous round; absent if none
  * @param note the requester's note; absent if none
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param released release time of its last signature, in epoch seconds
  * @param batches one for each key, in the release's order
  */
-public record ReleaseView(
+public record VerifiedRelease(
     String id,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) String after,
     String requester,
@@ -44,7 +44,7 @@ public record ReleaseView(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> job,
     long released,
     List<Batch> batches) {
-  /** Only the entries around a change of the ring alternate between chains of records. */
+  /** Two are enough: entries differ in their records only around a change of the ring. */
   private static final int CACHED_CHAINS = 2;
 
   /**
@@ -57,7 +57,7 @@ public record ReleaseView(
   /**
    * One signature.
    *
-   * @param label finds it in the {@link ReleaseEvidence}; nobody signed it
+   * @param label its key in the {@link ReleaseEvidence}, which no signature covers
    * @param path the file's, as approved
    * @param name the request's
    * @param size of the signed bytes
@@ -136,7 +136,7 @@ public record ReleaseView(
    * @throws EvidenceException {@code evidence:missing} if a signature is lacking, {@code
    *     batch:release} if the batches are not those of one release, or with an entry's failed check
    */
-  public static ReleaseView verified(ReleaseEvidence release, TrustAnchor anchor) {
+  public static VerifiedRelease verified(ReleaseEvidence release, TrustAnchor anchor) {
     Memo<List<String>, Ring> rings = new Memo<>(CACHED_CHAINS, anchor::verify);
     Map<String, Found> byBatch = new HashMap<>();
     long released = 0;
@@ -155,7 +155,7 @@ public record ReleaseView(
         ReleasePart.whole(byBatch.values().stream().map(found -> found.batch).toList());
     SigningRequest first = batches.getFirst().request();
     ReleasePart part = ReleasePart.of(first).orElseThrow();
-    return new ReleaseView(
+    return new VerifiedRelease(
         part.release(),
         part.after(),
         first.requester(),
