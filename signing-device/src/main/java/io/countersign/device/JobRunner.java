@@ -1,5 +1,6 @@
 package io.countersign.device;
 
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import io.countersign.device.CoreMessage.Happened;
 import io.countersign.device.CoreMessage.Prepared;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * message. Confined to the device actor, except for the submitted tasks.
  */
 final class JobRunner {
+  private static final DispatcherSelector SLICES =
+      DispatcherSelector.fromConfig("countersign.device.slice-dispatcher");
+
   private final ActorContext<CoreMessage> context;
   private final DeviceSetup setup;
   private final ShareSigner work;
@@ -67,7 +71,7 @@ final class JobRunner {
     // A slice of an RSA key takes half a second, which a single request must not wait for.
     Executor thread =
         job instanceof Job.SlicePartials
-            ? Thread.ofPlatform().name("slice").daemon()::start
+            ? context.getSystem().dispatchers().lookup(SLICES)
             : compute;
     context.pipeToSelf(
         CompletableFuture.supplyAsync(() -> work.run(job), thread),

@@ -14,7 +14,6 @@ import io.countersign.protocol.thresholdrsa.FrostNonces;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /** A batch of a {@link Life}, with the requests for its entries: alone, and in slices. */
 final class ListedBatch {
@@ -72,10 +71,6 @@ final class ListedBatch {
 
   /** Returns the groups in which the client asks for a range of slots. */
   List<List<Integer>> groups(int first, int end) {
-    // A device computes an RSA slice on a thread of its own, which no seed controls.
-    if (KeyType.of(key) == KeyType.RSA) {
-      return IntStream.range(first, end).mapToObj(List::of).toList();
-    }
     return SlicePlan.groups(key, requests(first, end)).stream()
         .map(group -> group.stream().map(index -> first + index).toList())
         .toList();

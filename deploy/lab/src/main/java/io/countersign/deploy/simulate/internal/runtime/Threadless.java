@@ -42,7 +42,10 @@ public final class Threadless {
 
   /** The dispatchers whose tasks wait for the audit log. */
   private static final Set<String> BLOCKING =
-      Set.of("countersign.device.reshare-dispatcher", "countersign.device.compute-dispatcher");
+      Set.of(
+          "countersign.device.reshare-dispatcher",
+          "countersign.device.compute-dispatcher",
+          "countersign.device.slice-dispatcher");
 
   private Threadless() {}
 

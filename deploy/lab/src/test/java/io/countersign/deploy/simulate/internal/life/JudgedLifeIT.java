@@ -62,7 +62,7 @@ class JudgedLifeIT {
     assertThat(trace)
         .anyMatch(line -> line.matches(".* for role-1 +approves .*: Found"))
         .anyMatch(line -> line.matches(".* for (ada|ben|cy) +approves .*: Found"))
-        .anyMatch(line -> type == KeyType.RSA || line.matches(".*entries .* is signed"))
+        .anyMatch(line -> line.matches(".*entries .* is signed"))
         .anyMatch(line -> line.matches(".*main is 2-of-3 in epoch [1-9].*"));
 
     Verdict verdict = Judge.judge(folder);

@@ -35,7 +35,7 @@ class SlicedBatchIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = "ED25519")
+  @EnumSource(KeyType.class)
   void aLockedKeySignsSlicesAlikeInEachRunOfASeed(KeyType type) {
     var events = List.of(Event.LOCK, Event.BATCH, Event.BATCH, Event.BATCH);
 
