@@ -54,7 +54,7 @@ class VersionsTest {
   @Test
   void laterEvidenceIsNotCalledIncomplete() {
     assertThatThrownBy(() -> EvidenceFile.parse(LATER))
-        .hasMessageStartingWith("evidence: this is version 99, this build reads up to 2; upgrade");
+        .hasMessageStartingWith("evidence: this is version 99, this build reads up to 3; upgrade");
   }
 
   @Test
