@@ -52,7 +52,6 @@ public final class RequestHistory implements Extension {
   private final Turns turns;
   private final HistoryPager pager = new HistoryPager();
   private volatile @Nullable Sources sources;
-
   private volatile @Nullable List<String> archivesRead;
   private @Nullable HistoryIndexer indexer;
   private String lastFailure = "";
@@ -125,6 +124,11 @@ public final class RequestHistory implements Extension {
           }
           return pager.page(current, views, call);
         });
+  }
+
+  /** Returns true once it has a journal to follow. */
+  public boolean isFollowing() {
+    return sources != null;
   }
 
   /**
@@ -237,7 +241,6 @@ public final class RequestHistory implements Extension {
     boolean done = current.catchUp(turn());
     List<String> read = current.store().checkpoint().archives();
     archivesRead = read;
-
     lastFailure = "";
     return done;
   }

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 record ArchivedReplies(HttpSetup setup, RequestHistory history, Executor disk) {
   /** Returns the requester's ended request in place of {@link NotFound}, if there is one. */
   CompletionStage<Reply> orArchived(Reply reply, String requester) {
-    if (!(reply instanceof NotFound missing)) {
+    if (!(reply instanceof NotFound missing) || !history.isFollowing()) {
       return CompletableFuture.completedFuture(reply);
     }
     return HistoryRoutes.available(history.ended(requester, missing.id().hex()))
@@ -41,7 +41,9 @@ record ArchivedReplies(HttpSetup setup, RequestHistory history, Executor disk) {
 
   /** Returns the requester's ended requests with this id prefix. */
   CompletionStage<List<RequestIds.Match>> startingWith(String prefix, String requester) {
-
+    if (!history.isFollowing()) {
+      return CompletableFuture.completedFuture(List.of());
+    }
     return HistoryRoutes.available(history.startingWith(requester, prefix, RequestIds.MATCHES_MAX))
         .thenApply(entries ->
             entries.stream()
