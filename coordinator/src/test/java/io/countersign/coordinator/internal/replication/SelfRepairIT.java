@@ -367,7 +367,7 @@ class SelfRepairIT {
     all.nodes.forEach(node -> node.freeBytes = Long.MAX_VALUE);
 
     assertThat(writeAndAwaitWhole().group.status().term()).isGreaterThan(Collections.max(terms));
+    assertThat(all.nodes).map(node -> node.group.status().disk()).containsOnly(DiskReport.NONE);
     assertThat(all.nodes).map(Node::id).isEqualTo(ids);
-    assertThat(all.nodes).allMatch(node -> node.group.status().disk().equals(DiskReport.NONE));
   }
 }
