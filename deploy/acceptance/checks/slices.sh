@@ -32,6 +32,11 @@ approved_release() {
   done
 }
 
+find_serving() {
+  eventually can_fail_over coordinator-{1,2,3}
+  serving=coordinator-$(grep -n 'the active one' roles | cut -d: -f1)
+}
+
 # logged NODE KIND: how many entries of that kind the node has logged.
 logged() { entries "$1" | grep -c "\"kind\":\"$2\"" || true; }
 
@@ -72,13 +77,13 @@ audited() {
 
 make_ring
 approved_release first
-serving=$(cs status --format json 2>/dev/null | jq -r .coordinator)
+find_serving
 collect_and_kill first "$serving"
 accepted first
 start_nodes "$serving"
 
 approved_release second
-serving=$(cs status --format json 2>/dev/null | jq -r .coordinator)
+find_serving
 collect_and_kill second amber
 accepted second
 audited
