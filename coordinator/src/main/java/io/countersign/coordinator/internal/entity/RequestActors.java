@@ -200,6 +200,10 @@ public final class RequestActors<M> {
 
   public Behavior<M> onUpdated(RequestNotice.Updated message) {
     changes++;
+    if (index.isUnread(message.id()) && !message.view().over()) {
+      // It is not among the open requests yet, so it has missed every wake-up since its first step.
+      index.running(message.id()).ifPresent(child -> child.tell(new RequestCommand.Wake()));
+    }
     index
         .seen(message.id(), message.view(), message.contentBytes())
         .forEach(child -> child.tell(new RequestCommand.Retire()));
