@@ -34,6 +34,9 @@ final class KeptVotes {
 
   private volatile Content kept = new Content(1, 0, "", Octets.of(new byte[0]), -1);
 
+  /** The voters in Ratis's file, if they differed from the kept ones at the last check. */
+  private Optional<LogEntryProto> differing = Optional.empty();
+
   /**
    * The file's first line. The second is its SHA-256.
    *
@@ -87,7 +90,7 @@ final class KeptVotes {
     // Ratis may have stored a later vote before a crash, or under a release without this file.
     // Damage that looks like one is harmless now, because Ratis starts with the same.
     save(readVote().filter(it -> it.isAfter(kept.vote())).map(kept::with).orElse(kept));
-    restoreRatisFiles();
+    restoreRatisFiles(/* starting= */ true);
   }
 
   private static Optional<Content> decode(byte[] stored) {
@@ -135,10 +138,10 @@ final class KeptVotes {
       aside.keepDamaged(file, file + " was damaged or lost");
       save(kept);
     }
-    restoreRatisFiles();
+    restoreRatisFiles(/* starting= */ false);
   }
 
-  private void restoreRatisFiles() throws IOException {
+  private void restoreRatisFiles(boolean starting) throws IOException {
     if (!Files.isDirectory(ratisVote.resolveSibling(""))) {
       return;
     }
@@ -152,8 +155,11 @@ final class KeptVotes {
     }
     Optional<LogEntryProto> voters = parse(kept.voters().toByteArray());
     Optional<LogEntryProto> stored = readVoters();
-    if (voters.isPresent() && !voters.equals(stored)) {
-      // Each new leader names the same voters again, and Ratis stores that a moment earlier.
+    // Ratis stores new voters a moment before this file gets them, so only a lasting difference
+    // counts.
+    boolean lasts = starting || stored.isEmpty() || stored.equals(differing);
+    differing = voters.equals(stored) ? Optional.empty() : stored;
+    if (voters.isPresent() && !voters.equals(stored) && lasts) {
       restore(ratisVoters, voters.get().toByteArray(), !namesSameVoters(voters, stored));
     }
   }
