@@ -143,7 +143,7 @@ class PeopleCeremonyIT {
 
   @Test
   @Tag("slow")
-  void aFileOfVersion4StartsTheRingAtVersion5() throws Exception {
+  void aFileOfVersion4StartsTheRingAtTheNewestVersion() throws Exception {
     String text =
         RingOfPeople.TEXT
             .replace("version = 2", "version = 4")
@@ -157,7 +157,7 @@ class PeopleCeremonyIT {
     Path transcript = CeremonyFolder.of(folder, plan.ring()).transcript();
     Outcome made = TranscriptFile.read(transcript, true).check().outcome().orElseThrow();
     Ring ring = Ring.pinned(made.record(), made.pin());
-    assertThat(RingState.decodeTrusted(RingState.encode(ring)).formatVersion()).isEqualTo(5);
+    assertThat(RingState.decodeTrusted(RingState.encode(ring)).formatVersion()).isEqualTo(6);
   }
 
   @Test
