@@ -29,7 +29,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Wire {
   /**
    * Maximum size of a document enclosed in its request, in bytes. Larger ones are signed by digest,
-   * except for CRLs, which travel by {@link TransferProtocol}.
+   * except for CRLs, which travel by {@link TransferProtocol}. So does a document that would not
+   * fit beside the list of its batch.
    */
   public static final int MAX_CONTENT = 1024 * 1024;
 

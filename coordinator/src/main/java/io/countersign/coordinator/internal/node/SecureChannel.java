@@ -171,12 +171,12 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
   }
 
   private Behavior<Message> onSend(Send message) {
-
     Duration now = NodeClock.monotonic(clock);
-    if (ContentSender.isLarge(message.message())) {
-      largeContent.send(message.to(), message.message(), now);
+    WireMessage shortened = lists.shortened(message.to(), message.message());
+    if (ContentSender.isLarge(shortened)) {
+      largeContent.send(message.to(), shortened, now);
     } else {
-      transmit(message.to(), lists.shortened(message.to(), message.message()));
+      transmit(message.to(), shortened);
     }
     largeContent.tick(now); // Probes pass here twice a second.
     return this;

@@ -97,13 +97,13 @@ public final class ContentReceiver {
 
   private void take(String from, TransferProtocol.ContentPiece piece, Duration now) {
     if (piece.id().length() != ID_BYTES
-        || piece.size() <= Wire.MAX_CONTENT
+        || piece.size() <= 0
         || piece.size() > LargeContent.MAX_BYTES
         || piece.offset() < 0
         || piece.offset() > piece.size() - piece.bytes().length()) {
       throw new WireException(
           "wire:payload",
-          "a piece of %d bytes at %d of content of %d bytes; such content has over 1 and at most 8 MiB"
+          "a piece of %d bytes at %d of content of %d bytes; such content has at most 8 MiB"
               .formatted(piece.bytes().length(), piece.offset(), piece.size()));
     }
     Slot slot = bySender.get(from);

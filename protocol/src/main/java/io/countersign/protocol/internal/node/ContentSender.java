@@ -1,6 +1,7 @@
 package io.countersign.protocol.internal.node;
 
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.TransferProtocol;
 import io.countersign.protocol.wire.Wire;
 import io.countersign.protocol.wire.WireMessage;
@@ -57,9 +58,16 @@ public final class ContentSender {
     this.wire = wire;
   }
 
-  /** Returns true if the message's content is too large for an envelope. */
+  /** Returns true if the message's content is too large for an envelope, beside a batch's list. */
   public static boolean isLarge(WireMessage message) {
-    return EnclosedContent.of(message).filter(c -> c.length() > Wire.MAX_CONTENT).isPresent();
+    int list =
+        message instanceof DeviceProtocol.PrepareUse m
+                && m.use().content().length() > BatchListReceiver.SHORT_BYTES
+            ? m.use().content().length()
+            : 0;
+    return EnclosedContent.of(message)
+        .filter(c -> c.length() + list > Wire.MAX_CONTENT)
+        .isPresent();
   }
 
   /** Starts sending a message that {@link #isLarge}. */

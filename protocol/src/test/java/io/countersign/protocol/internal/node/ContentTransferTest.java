@@ -3,9 +3,11 @@ package io.countersign.protocol.internal.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.internal.policy.LargeContent;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol;
+import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.TransferProtocol;
 import io.countersign.protocol.wire.TransferProtocol.ContentPiece;
 import io.countersign.protocol.wire.TransferProtocol.ContentReceived;
@@ -135,6 +137,22 @@ class ContentTransferTest {
   }
 
   @Test
+  void aDocumentTravelsInPiecesIfItDoesNotFitBesideTheListOfItsBatch() {
+    Octets document = content(Wire.MAX_CONTENT, 3);
+    var plan = new DeviceProtocol.Plan(1, "parallel", Octets.EMPTY, 0, 0, List.of(1, 2));
+    var prepare =
+        new DeviceProtocol.Prepare(Octets.EMPTY, "use", document, plan, Octets.EMPTY, List.of());
+    var withList = new DeviceProtocol.PrepareUse(prepare, new Use("batch", content(4096, 4), 0));
+    var withoutList = new DeviceProtocol.PrepareUse(prepare, new Use("batch", Octets.EMPTY, 0));
+
+    assertThat(ContentSender.isLarge(withoutList)).isFalse();
+    assertThat(ContentSender.isLarge(withList)).isTrue();
+    sender.send(TO, withList, now);
+    run(10);
+    assertThat(wasDelivered(withList)).isTrue();
+  }
+
+  @Test
   void givesUpOnASilentNode() {
     sender.send(TO, ask("ada", OTHER), now);
     outward.clear();
@@ -156,7 +174,7 @@ class ContentTransferTest {
   @ParameterizedTest
   @CsvSource({
     "8388609, 0",
-    "1048576, 0",
+    "0, 0",
     "-1, 0",
     "2000000, -1",
     "2000000, 1999999",
