@@ -85,9 +85,21 @@ public record Part(
         .upTo(128 * 1024);
   }
 
-  /** Returns a part for a parser that reads only files. */
+  /**
+   * Returns a part for a parser that reads only files. Any may refuse text that it cannot decode.
+   */
   public static Part file(Form form, Parser<Path> parser, byte[]... samples) {
-    return of(form, input -> parser.parse(ScratchFile.holding(input)), samples);
+    return of(
+        form,
+        input -> {
+          try {
+            parser.parse(ScratchFile.holding(input));
+          } catch (IOException e) {
+            accepted(!String.valueOf(e.getMessage()).endsWith("save it as UTF-8"));
+            throw e;
+          }
+        },
+        samples);
   }
 
   /** Returns a part for a journal's events, each after a type byte that selects its manifest. */
