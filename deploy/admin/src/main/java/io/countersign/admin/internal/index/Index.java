@@ -1,0 +1,31 @@
+package io.countersign.admin.internal.index;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** An index that has been read, with the packages or other files that it reaches. */
+interface Index {
+  /** Returns what an earlier index of the same repository also has, such as origin and suite. */
+  String identity();
+
+  Optional<Instant> date();
+
+  Optional<Instant> validUntil();
+
+  /** Returns an element for each file of each entry, so one path can appear more than once. */
+  List<IndexedFile> files();
+
+  /**
+   * Checks the fields of a file's entry that clients act on against the package itself.
+   *
+   * @param copy has the size and the digests of the entry
+   * @throws IndexException that names the file and the field
+   */
+  void requireAgrees(IndexedFile file, Path copy) throws IOException;
+
+  /** Orders two versions of a package as this index's clients do. */
+  int compareVersions(String one, String other);
+}

@@ -1,0 +1,24 @@
+package io.countersign.admin.internal.index;
+
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * A file that an index reaches.
+ *
+ * @param path from the repository's root, with slashes
+ * @param digests in lower-case hex, by Java's name of the hash function
+ * @param of the package that it is, or is a part of; empty in a list of checksums
+ * @param entry the SHA-256 hash of all that the index says of it, which shows an unchanged entry
+ */
+record IndexedFile(
+    String path,
+    OptionalLong size,
+    Map<String, String> digests,
+    Optional<PackageName> of,
+    Octets entry) {
+  /** A package as its entry names it. */
+  record PackageName(String name, String version, String architecture) {}
+}
