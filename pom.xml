@@ -187,6 +187,16 @@
         </exclusions>
       </dependency>
       <dependency>
+        <groupId>org.tukaani</groupId>
+        <artifactId>xz</artifactId>
+        <version>1.13</version>
+      </dependency>
+      <dependency>
+        <groupId>io.airlift</groupId>
+        <artifactId>aircompressor-v3</artifactId>
+        <version>3.18</version>
+      </dependency>
+      <dependency>
         <!-- With the three libraries that it needs, in the versions that it names. -->
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-compress</artifactId>

@@ -102,7 +102,7 @@
                 </restrict>
                 <restrict id="tools">
                   <resources refid="jars"/>
-                  <name regex="(^|/)(deploy-(cli|admin|acme|lab)|picocli|jsign|poi|log4j|commons-(compress|io|codec|lang3))-[^/]*$"/>
+                  <name regex="(^|/)(deploy-(cli|admin|acme|lab)|picocli|jsign|poi|log4j|xz|aircompressor|commons-(compress|io|codec|lang3))-[^/]*$"/>
                 </restrict>
                 <difference id="lib">
                   <resources refid="jars"/>

@@ -1,6 +1,9 @@
 package io.countersign.admin.internal.index;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
 
 /** One kind of index. */
 interface IndexFormat {
@@ -16,4 +19,19 @@ interface IndexFormat {
    *     in a form that cannot be checked
    */
   Index read(String path, byte[] content, IndexFiles files) throws IOException;
+
+  /** Reads an index that the ring's key has signed, of which one form of each file is enough. */
+  default Index readPublished(String path, byte[] content, IndexFiles files) throws IOException {
+    return read(path, content, files);
+  }
+
+  /** Returns true if two indexes differ at most in when they were made and when they expire. */
+  default boolean differOnlyInDates(String path, byte[] one, byte[] other) {
+    return Arrays.equals(one, other);
+  }
+
+  /** Returns how long after its date an index expires, or empty if it never does. */
+  default Optional<Duration> validity(String path, byte[] content) {
+    return Optional.empty();
+  }
 }

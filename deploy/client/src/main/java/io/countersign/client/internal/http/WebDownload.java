@@ -22,15 +22,29 @@ public record WebDownload(Function<WebAddress, WebClient> clients, Duration sile
   private static final int MAX_REDIRECTS = 10;
   private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
+  /** A bucket that may not be listed answers 403 for a file that it lacks. */
+  private static final Set<Integer> MISSING = Set.of(403, 404, 410);
+
   /** A server has answered, but not with the file. */
   public static final class Refused extends IOException {
     private static final long serialVersionUID = 1L;
 
     private final boolean aboutLogin;
+    private final boolean missing;
 
     private Refused(String message, boolean aboutLogin) {
+      this(message, aboutLogin, false);
+    }
+
+    private Refused(String message, boolean aboutLogin, boolean missing) {
       super(message);
       this.aboutLogin = aboutLogin;
+      this.missing = missing;
+    }
+
+    /** Returns true if the server has no such file. */
+    public boolean isMissing() {
+      return missing;
     }
 
     /** Returns true if the login is missing or wrong. The message then has the next step. */
@@ -96,7 +110,7 @@ public record WebDownload(Function<WebAddress, WebClient> clients, Duration sile
     boolean hasLogin = at.authorization().isPresent();
     if (status != HttpURLConnection.HTTP_UNAUTHORIZED
         && !(status == HttpURLConnection.HTTP_FORBIDDEN && hasLogin)) {
-      return new Refused(cause, false);
+      return new Refused(cause, false, MISSING.contains(status));
     }
     String step =
         moved

@@ -1,6 +1,7 @@
 package io.countersign.client.internal.openpgp;
 
 import static io.countersign.client.internal.format.DetachedSignatures.bad;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.DocumentDigests;
@@ -11,6 +12,7 @@ import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -135,6 +137,13 @@ public final class ClearSignedFormat extends DocumentSignature {
       throw bad("the signed text is not that of the document");
     }
     return "good OpenPGP cleartext signature " + details;
+  }
+
+  /** Returns the text that a file's signatures cover, with a line feed after each line. */
+  public static byte[] text(Path signed) throws IOException {
+    ByteArrayOutputStream canonical = new ByteArrayOutputStream();
+    split(signed, canonical);
+    return ClearText.bytes(canonical.toString(ISO_8859_1).replace("\r\n", "\n") + "\n");
   }
 
   private Octets sha256(Path document) throws IOException {

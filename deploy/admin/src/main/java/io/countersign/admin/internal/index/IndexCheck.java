@@ -1,0 +1,306 @@
+package io.countersign.admin.internal.index;
+
+import static io.countersign.admin.internal.index.IndexPaths.shown;
+
+import io.countersign.client.internal.DocumentDigests;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Follows an index to its files. Each must match the approver's copy, or have no copy and the same
+ * entry in the published index.
+ */
+public final class IndexCheck {
+  /** How much of a file's start {@link #isIndex} needs. */
+  public static final int HEAD_BYTES = 64 * 1024;
+
+  /** The size limit of the index that is signed. Those that it names may be larger. */
+  public static final int MAX_BYTES = 16 * 1024 * 1024;
+
+  private static final List<IndexFormat> FORMATS =
+      List.of(
+          // The first that recognises a file reads it.
+          );
+
+  /** With MD5 or SHA-1 alone, two files can be made to fit one entry. */
+  private static final Set<String> STRONG =
+      Set.of("SHA-224", "SHA-256", "SHA-384", "SHA-512", "SHA3-256", "SHA3-384", "SHA3-512");
+
+  /** How far the requester's clock may be ahead. apt allows the same. */
+  private static final Duration CLOCK_ERROR = Duration.ofSeconds(10);
+
+  private static final int MOST_NAMED = 10;
+
+  private final DirectoryFiles copies;
+  private final Clock clock;
+  private final Optional<PublishedRepository> repository;
+  private final SignedInside signedInside;
+
+  /**
+   * @param directory has the approver's copies, and no path leaves it
+   * @param repository without it, every file needs a copy
+   */
+  public IndexCheck(
+      Path directory,
+      Clock clock,
+      Optional<PublishedRepository> repository,
+      SignedInside signedInside) {
+    this.copies = new DirectoryFiles(directory);
+    this.clock = clock;
+    this.repository = repository;
+    this.signedInside = signedInside;
+  }
+
+  /**
+   * Returns true if clients would take a file for an index, so that comparing its bytes is not
+   * enough.
+   *
+   * @param head the whole file, or at least its first {@link #HEAD_BYTES}
+   */
+  public static boolean isIndex(String path, byte[] head) {
+    return formatOf(path, head).isPresent();
+  }
+
+  /**
+   * Returns true if an index and the approver's own are equal, or differ only in their dates.
+   * {@link #follow} judges those dates.
+   *
+   * @throws IndexException if they differ and one is malformed
+   */
+  public static boolean differOnlyInDates(String path, byte[] signed, byte[] own) {
+    return formatOf(path, signed)
+        .filter(format -> Arrays.equals(signed, own) || format.differOnlyInDates(path, signed, own))
+        .isPresent();
+  }
+
+  private static Optional<IndexFormat> formatOf(String path, byte[] content) {
+    byte[] head = content.length > HEAD_BYTES ? Arrays.copyOf(content, HEAD_BYTES) : content;
+    return FORMATS.stream().filter(format -> format.recognises(path, head)).findFirst();
+  }
+
+  /**
+   * Checks an index, its dates and every file that it reaches.
+   *
+   * @param path the index's, from the approver's directory
+   * @param signed the index that is to be signed
+   * @param own the approver's copy of it
+   * @throws IndexException if it is refused
+   * @throws IOException if a copy or the published repository cannot be read
+   */
+  public IndexResult follow(String path, byte[] signed, byte[] own) throws IOException {
+    IndexFormat format =
+        formatOf(path, signed)
+            .orElseThrow(() -> new IndexException(shown(path) + " is not an index"));
+    return follow(format, IndexPaths.normal(path), signed, own);
+  }
+
+  private IndexResult follow(IndexFormat format, String path, byte[] signed, byte[] own)
+      throws IOException {
+    requireSize(path, signed);
+    requireSize(path, own);
+    if (!Arrays.equals(signed, own)) {
+      requireSameButForDates(format, path, signed, own);
+    }
+    Index index = format.read(path, signed, copies);
+    requireCurrent(path, index);
+    Optional<Index> published = published(format, path);
+    published.ifPresent(earlier -> requireSuccessor(path, earlier, index));
+    return compare(path, index, published);
+  }
+
+  static void requireSize(String path, byte[] content) {
+    if (content.length > MAX_BYTES) {
+      throw new IndexException(
+          "%s is larger than %d MiB, which is too much to check: split it"
+              .formatted(shown(path), MAX_BYTES >> 20));
+    }
+  }
+
+  private static void requireSameButForDates(
+      IndexFormat format, String path, byte[] signed, byte[] own) {
+    if (!format.differOnlyInDates(path, signed, own)) {
+      throw new IndexException(
+          "%s differs from your copy in more than its dates: find out why with the requester"
+              .formatted(shown(path)));
+    }
+    Optional<Duration> allowed = format.validity(path, own);
+    Optional<Duration> asked = format.validity(path, signed);
+    if (allowed.isPresent() && (asked.isEmpty() || asked.get().compareTo(allowed.get()) > 0)) {
+      throw new IndexException(
+          "%s %s, but your copy is valid for %d seconds: ask for an index whose Valid-Until is no further from its Date"
+              .formatted(
+                  shown(path),
+                  asked
+                      .map(span -> "is valid for " + span.toSeconds() + " seconds")
+                      .orElse("never expires"),
+                  allowed.get().toSeconds()));
+    }
+  }
+
+  private void requireCurrent(String path, Index index) {
+    Instant now = clock.instant();
+    if (index.date().filter(now.plus(CLOCK_ERROR)::isBefore).isPresent()) {
+      throw new IndexException(
+          "%s is dated %s, which is in the future: check your clock, or ask for a new index"
+              .formatted(shown(path), index.date().get()));
+    }
+    if (index.validUntil().filter(now::isAfter).isPresent()) {
+      throw new IndexException(
+          "%s expired at %s: ask for a new index".formatted(shown(path), index.validUntil().get()));
+    }
+  }
+
+  private Optional<Index> published(IndexFormat format, String path) throws IOException {
+    Optional<byte[]> content =
+        repository.isEmpty() ? Optional.empty() : repository.get().signedIndex(path);
+    if (content.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(format.readPublished(path, content.get(), repository.get().files()));
+    } catch (IndexException e) {
+      throw new IndexException("in the published repository, " + e.getMessage());
+    }
+  }
+
+  private void requireSuccessor(String path, Index published, Index index) {
+    String step =
+        "check the address of the published repository, or do without it and compare every file";
+    if (!published.identity().equals(index.identity())) {
+      throw new IndexException(
+          "the published %s is of another repository (%s, not %s): %s"
+              .formatted(shown(path), shown(published.identity()), shown(index.identity()), step));
+    }
+    if (published.validUntil().filter(clock.instant()::isAfter).isPresent()) {
+      throw new IndexException(
+          "the published %s expired at %s: %s"
+              .formatted(shown(path), published.validUntil().get(), step));
+    }
+    Optional<Instant> earliest = published.date();
+    if (earliest.isPresent() && index.date().orElse(Instant.MIN).isBefore(earliest.get())) {
+      throw new IndexException(
+          "%s %s, but the published one is dated %s: ask for a new index"
+              .formatted(
+                  shown(path),
+                  index.date().map(date -> "is dated " + date).orElse("has no date"),
+                  earliest.get()));
+    }
+  }
+
+  private IndexResult compare(String path, Index index, Optional<Index> published)
+      throws IOException {
+    Set<IndexedFile.Key> known = new HashSet<>();
+    published.ifPresent(earlier -> earlier.files().forEach(file -> known.add(file.key())));
+    Map<String, List<IndexedFile>> byPath = new LinkedHashMap<>();
+    for (IndexedFile file : index.files()) {
+      byPath.computeIfAbsent(file.path(), _ -> new ArrayList<>(1)).add(file);
+    }
+    int compared = 0;
+    int refused = 0;
+    List<String> problems = new ArrayList<>();
+    for (List<IndexedFile> entries : byPath.values()) {
+      try {
+        entries.forEach(IndexCheck::requireStrongHash);
+        String file = entries.getFirst().path();
+        Optional<Path> copy = copies.find(file);
+        if (copy.isPresent()) {
+          requireMatch(path, index, entries, copy.get());
+          compared++;
+        } else if (!entries.stream().allMatch(entry -> known.contains(entry.key()))) {
+          throw noCopy(path, file, published.isPresent());
+        }
+      } catch (IndexException e) {
+        if (refused++ < MOST_NAMED) {
+          problems.add(e.getMessage());
+        }
+      }
+    }
+    if (refused > 0) {
+      throw new IndexException(
+          String.join(";\n", problems)
+              + (refused > MOST_NAMED ? ";\nand " + (refused - MOST_NAMED) + " more" : ""));
+    }
+    return new IndexResult(
+        compared,
+        byPath.size() - compared,
+        published.map(earlier -> changes(earlier, index, known)),
+        published.flatMap(Index::date),
+        index.validUntil());
+  }
+
+  /** Leaves in the set only the entries that the new index lacks. */
+  private static List<PackageChange> changes(
+      Index published, Index index, Set<IndexedFile.Key> known) {
+    List<IndexedFile> differing = new ArrayList<>();
+    index.files().stream().filter(file -> !known.remove(file.key())).forEach(differing::add);
+    published.files().stream().filter(file -> known.contains(file.key())).forEach(differing::add);
+    return PackageChanges.between(published, index, differing);
+  }
+
+  private static void requireStrongHash(IndexedFile file) {
+    if (Collections.disjoint(file.digests().keySet(), STRONG)) {
+      throw new IndexException(
+          "the entry of %s has no strong hash, and MD5 or SHA-1 can fit two files: ask for an index with SHA-256"
+              .formatted(shown(file.path())));
+    }
+  }
+
+  private static IndexException noCopy(String path, String file, boolean published) {
+    return new IndexException(
+        published
+            ? "%s is new or changed in %s, and you have no copy: put your own at that path"
+                .formatted(shown(file), shown(path))
+            : "%s names %s, and you have no copy: put your own at that path, or name the published repository if it is unchanged"
+                .formatted(shown(path), shown(file)));
+  }
+
+  private void requireMatch(String path, Index index, List<IndexedFile> entries, Path copy)
+      throws IOException {
+    String file = entries.getFirst().path();
+    Optional<Path> match =
+        fits(entries, copy) ? Optional.of(copy) : signedForm(entries, file, copy);
+    if (match.isEmpty()) {
+      throw new IndexException(
+          "your copy of %s differs from the file that %s names: find out why with the requester"
+              .formatted(shown(file), shown(path)));
+    }
+    for (IndexedFile entry : entries) {
+      index.requireAgrees(entry, match.get());
+    }
+  }
+
+  private Optional<Path> signedForm(List<IndexedFile> entries, String file, Path copy)
+      throws IOException {
+    Optional<Path> signed = signedInside.signedForm(file, copy);
+    return signed.isPresent() && fits(entries, signed.get()) ? signed : Optional.empty();
+  }
+
+  /** Checks every hash, because clients differ in which they check. */
+  private static boolean fits(List<IndexedFile> entries, Path file) throws IOException {
+    Set<String> hashes = new HashSet<>();
+    entries.forEach(entry -> hashes.addAll(entry.digests().keySet()));
+    DocumentDigests found;
+    try (InputStream in = Files.newInputStream(file)) {
+      found = DocumentDigests.read(in, hashes);
+    }
+    return entries.stream()
+        .allMatch(entry ->
+            entry.size().orElse(found.size()) == found.size()
+                && entry.digests().entrySet().stream()
+                    .allMatch(hash -> found.under(hash.getKey()).hex().equals(hash.getValue())));
+  }
+}
