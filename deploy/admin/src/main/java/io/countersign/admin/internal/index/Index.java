@@ -28,4 +28,9 @@ interface Index {
 
   /** Orders two versions of a package as this index's clients do. */
   int compareVersions(String one, String other);
+
+  /** Returns what else an approver should read, in lines that are safe to show. */
+  default List<String> notes(Optional<Index> published) {
+    return List.of();
+  }
 }

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.index;
 import static io.countersign.admin.internal.index.IndexPaths.shown;
 
 import io.countersign.client.internal.DocumentDigests;
+import io.countersign.protocol.time.internal.Durations;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,11 +34,7 @@ public final class IndexCheck {
   private static final List<IndexFormat> FORMATS =
       List.of(
           // The first that recognises a file reads it.
-          );
-
-  /** With MD5 or SHA-1 alone, two files can be made to fit one entry. */
-  private static final Set<String> STRONG =
-      Set.of("SHA-224", "SHA-256", "SHA-384", "SHA-512", "SHA3-256", "SHA3-384", "SHA3-512");
+          new AptFormat());
 
   /** How far the requester's clock may be ahead. apt allows the same. */
   private static final Duration CLOCK_ERROR = Duration.ofSeconds(10);
@@ -117,7 +113,7 @@ public final class IndexCheck {
     }
     Index index = format.read(path, signed, copies);
     requireCurrent(path, index);
-    Optional<Index> published = published(format, path);
+    Optional<Index> published = published(format, path, index);
     published.ifPresent(earlier -> requireSuccessor(path, earlier, index));
     return compare(path, index, published);
   }
@@ -133,21 +129,19 @@ public final class IndexCheck {
   private static void requireSameButForDates(
       IndexFormat format, String path, byte[] signed, byte[] own) {
     if (!format.differOnlyInDates(path, signed, own)) {
+      List<String> differences = format.differences(path, signed, own);
       throw new IndexException(
-          "%s differs from your copy in more than its dates: find out why with the requester"
-              .formatted(shown(path)));
+          "%s differs from your copy in more than its dates%s: find out why with the requester"
+              .formatted(
+                  shown(path),
+                  differences.isEmpty() ? "" : " (" + IndexPaths.some(differences) + ")"));
     }
     Optional<Duration> allowed = format.validity(path, own);
     Optional<Duration> asked = format.validity(path, signed);
-    if (allowed.isPresent() && (asked.isEmpty() || asked.get().compareTo(allowed.get()) > 0)) {
+    if (isLonger(asked, allowed)) {
       throw new IndexException(
-          "%s %s, but your copy is valid for %d seconds: ask for an index whose Valid-Until is no further from its Date"
-              .formatted(
-                  shown(path),
-                  asked
-                      .map(span -> "is valid for " + span.toSeconds() + " seconds")
-                      .orElse("never expires"),
-                  allowed.get().toSeconds()));
+          "%s %s, but your copy %s: ask for an index whose Valid-Until is no further from its Date"
+              .formatted(shown(path), lasts(asked), lasts(allowed)));
     }
   }
 
@@ -164,14 +158,15 @@ public final class IndexCheck {
     }
   }
 
-  private Optional<Index> published(IndexFormat format, String path) throws IOException {
+  private Optional<Index> published(IndexFormat format, String path, Index next)
+      throws IOException {
     Optional<byte[]> content =
         repository.isEmpty() ? Optional.empty() : repository.get().signedIndex(path);
     if (content.isEmpty()) {
       return Optional.empty();
     }
     try {
-      return Optional.of(format.readPublished(path, content.get(), repository.get().files()));
+      return Optional.of(format.readPublished(path, content.get(), repository.get().files(), next));
     } catch (IndexException e) {
       throw new IndexException("in the published repository, " + e.getMessage());
     }
@@ -214,7 +209,7 @@ public final class IndexCheck {
     List<String> problems = new ArrayList<>();
     for (List<IndexedFile> entries : byPath.values()) {
       try {
-        entries.forEach(IndexCheck::requireStrongHash);
+        entries.forEach(entry -> Hashes.requireStrong(entry.path(), entry.digests().keySet()));
         String file = entries.getFirst().path();
         Optional<Path> copy = copies.find(file);
         if (copy.isPresent()) {
@@ -239,7 +234,33 @@ public final class IndexCheck {
         byPath.size() - compared,
         published.map(earlier -> changes(earlier, index, known)),
         published.flatMap(Index::date),
-        index.validUntil());
+        index.validUntil(),
+        notes(index, published));
+  }
+
+  /** An approver who took the requester's index has no span of their own to hold it to. */
+  private static List<String> notes(Index index, Optional<Index> published) {
+    List<String> notes = new ArrayList<>();
+    Optional<Duration> before = published.flatMap(IndexCheck::validity);
+    Optional<Duration> now = validity(index);
+    if (isLonger(now, before)) {
+      notes.add("it %s, but the published index %s".formatted(lasts(now), lasts(before)));
+    }
+    notes.addAll(index.notes(published));
+    return List.copyOf(notes);
+  }
+
+  private static Optional<Duration> validity(Index index) {
+    return index.date().flatMap(date -> index.validUntil().map(end -> Duration.between(date, end)));
+  }
+
+  /** An empty span has no end. */
+  private static boolean isLonger(Optional<Duration> span, Optional<Duration> than) {
+    return than.isPresent() && (span.isEmpty() || span.get().compareTo(than.get()) > 0);
+  }
+
+  private static String lasts(Optional<Duration> span) {
+    return span.map(time -> "is valid for " + Durations.text(time)).orElse("never expires");
   }
 
   /** Leaves in the set only the entries that the new index lacks. */
@@ -249,14 +270,6 @@ public final class IndexCheck {
     index.files().stream().filter(file -> !known.remove(file.key())).forEach(differing::add);
     published.files().stream().filter(file -> known.contains(file.key())).forEach(differing::add);
     return PackageChanges.between(published, index, differing);
-  }
-
-  private static void requireStrongHash(IndexedFile file) {
-    if (Collections.disjoint(file.digests().keySet(), STRONG)) {
-      throw new IndexException(
-          "the entry of %s has no strong hash, and MD5 or SHA-1 can fit two files: ask for an index with SHA-256"
-              .formatted(shown(file.path())));
-    }
   }
 
   private static IndexException noCopy(String path, String file, boolean published) {

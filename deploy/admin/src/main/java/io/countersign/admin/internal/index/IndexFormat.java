@@ -3,6 +3,7 @@ package io.countersign.admin.internal.index;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /** One kind of index. */
@@ -20,14 +21,24 @@ interface IndexFormat {
    */
   Index read(String path, byte[] content, IndexFiles files) throws IOException;
 
-  /** Reads an index that the ring's key has signed, of which one form of each file is enough. */
-  default Index readPublished(String path, byte[] content, IndexFiles files) throws IOException {
+  /**
+   * Reads an index that the ring's key has signed, of which one form of each file is enough.
+   *
+   * @param next what {@link #read} made of the index that is to replace it
+   */
+  default Index readPublished(String path, byte[] content, IndexFiles files, Index next)
+      throws IOException {
     return read(path, content, files);
   }
 
   /** Returns true if two indexes differ at most in when they were made and when they expire. */
   default boolean differOnlyInDates(String path, byte[] one, byte[] other) {
     return Arrays.equals(one, other);
+  }
+
+  /** Names the fields and files in which two indexes differ, as far as it can tell. */
+  default List<String> differences(String path, byte[] one, byte[] other) {
+    return List.of();
   }
 
   /** Returns how long after its date an index expires, or empty if it never does. */

@@ -1,12 +1,16 @@
 package io.countersign.admin.internal.index;
 
+import static java.util.stream.Collectors.joining;
+
 import io.countersign.deploy.review.internal.SafeText;
+import java.util.List;
 import java.util.StringJoiner;
 
 /** Paths as indexes state them: relative, and with slashes. */
 final class IndexPaths {
   private static final int MAX_LENGTH = 1024;
   private static final int MAX_SHOWN = 200;
+  private static final int MOST_NAMED = 5;
 
   private IndexPaths() {}
 
@@ -62,6 +66,13 @@ final class IndexPaths {
   /** Returns a path, or other text of an index, as a message may quote it. */
   static String shown(String text) {
     return SafeText.line(text, MAX_SHOWN);
+  }
+
+  /** Returns the first few of some paths, as a message may quote them. */
+  static String some(List<String> paths) {
+    int more = paths.size() - MOST_NAMED;
+    return paths.stream().limit(MOST_NAMED).map(IndexPaths::shown).collect(joining(", "))
+        + (more > 0 ? " and " + more + " more" : "");
   }
 
   static IndexException leaves(String path) {

@@ -14,10 +14,13 @@ import java.util.Optional;
  *     downgrade cannot be seen
  * @param publishedDate that of the published index, if it has one
  * @param validUntil when the new index expires, if it does
+ * @param notes what else the approver should read, such as a field of a {@code Release} that
+ *     changes; each is one line that is safe to show
  */
 public record IndexResult(
     int compared,
     int unchanged,
     Optional<List<PackageChange>> changes,
     Optional<Instant> publishedDate,
-    Optional<Instant> validUntil) {}
+    Optional<Instant> validUntil,
+    List<String> notes) {}

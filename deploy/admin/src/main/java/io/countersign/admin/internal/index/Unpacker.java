@@ -57,7 +57,7 @@ final class Unpacker extends InputStream {
     return name.substring(0, name.length() - suffix(name).length());
   }
 
-  private static String suffix(String name) {
+  static String suffix(String name) {
     return SUFFIXES.stream().filter(name::endsWith).findFirst().orElse("");
   }
 
@@ -89,8 +89,8 @@ final class Unpacker extends InputStream {
         plain = decoder();
       }
       read = plain.read(into, offset, length);
-      if (read < 0 && packed.read() >= 0) {
-        throw new IOException("data follows the first compressed stream");
+      if (read < 0) {
+        requireEnd();
       }
     } catch (IndexException e) {
       throw e;
@@ -107,6 +107,20 @@ final class Unpacker extends InputStream {
               .formatted(IndexPaths.shown(name), limit));
     }
     return read;
+  }
+
+  /** apt-ftparchive ends an xz file with an empty stream, which every client reads alike. */
+  private void requireEnd() throws IOException {
+    if (hasMore() && (!name.endsWith(".xz") || decoder().read() >= 0 || hasMore())) {
+      throw new IOException("data follows the first compressed stream");
+    }
+  }
+
+  private boolean hasMore() throws IOException {
+    packed.mark(1);
+    boolean more = packed.read() >= 0;
+    packed.reset();
+    return more;
   }
 
   @Override

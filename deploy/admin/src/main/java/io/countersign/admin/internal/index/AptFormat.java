@@ -1,0 +1,64 @@
+package io.countersign.admin.internal.index;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** apt's {@code Release}, of a flat repository or of one with {@code dists}. */
+final class AptFormat implements IndexFormat {
+  private static final String HASH_FIELD = "(?idm)^(MD5Sum|SHA1|SHA256|SHA512)\\s*+:";
+  private static final Pattern HASHES = Pattern.compile(HASH_FIELD);
+  private static final Pattern LISTED_FILE =
+      Pattern.compile(HASH_FIELD + "\\s*+\\p{XDigit}{32,}+[ \\t]++\\d++[ \\t]++\\S");
+  private static final Pattern STANZA_END = Pattern.compile("\n\r*+\n");
+
+  /** Goes by the content too, because a signature is valid under any name. */
+  @Override
+  public boolean recognises(String path, byte[] head) {
+    String text = new String(head, ISO_8859_1).stripLeading();
+    if (IndexPaths.name(path).equals("Release")) {
+      return head.length >= IndexCheck.HEAD_BYTES || HASHES.matcher(text).find();
+    }
+    // apt reads the first stanza, and would look inside a cleartext signature.
+    Matcher end = STANZA_END.matcher(text);
+    int length = !text.startsWith("-----BEGIN PGP") && end.find() ? end.start() : text.length();
+    return LISTED_FILE.matcher(text).region(0, length).find();
+  }
+
+  @Override
+  public Index read(String path, byte[] content, IndexFiles files) throws IOException {
+    return AptIndex.read(AptRelease.parse(path, content), files);
+  }
+
+  @Override
+  public Index readPublished(String path, byte[] content, IndexFiles files, Index next)
+      throws IOException {
+    return ((AptIndex) next).readPublished(AptRelease.parse(path, content), files);
+  }
+
+  @Override
+  public boolean differOnlyInDates(String path, byte[] one, byte[] other) {
+    return differences(path, one, other).isEmpty();
+  }
+
+  @Override
+  public List<String> differences(String path, byte[] one, byte[] other) {
+    AptRelease first = AptRelease.parse(path, one);
+    AptRelease second = AptRelease.parse(path, other);
+    return Stream.concat(
+            first.fieldsDifferingFrom(second).stream().map(AptFields::title),
+            first.filesDifferingFrom(second).stream().map(first::pathOf))
+        .toList();
+  }
+
+  @Override
+  public Optional<Duration> validity(String path, byte[] content) {
+    return AptRelease.parse(path, content).validity();
+  }
+}

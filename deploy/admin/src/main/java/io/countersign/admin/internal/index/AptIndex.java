@@ -1,0 +1,242 @@
+package io.countersign.admin.internal.index;
+
+import static io.countersign.admin.internal.index.IndexPaths.shown;
+
+import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@code Release} with the packages of its lists. It streams the lists, and keeps an entry's
+ * fields only if the approver has a copy to compare them with.
+ */
+final class AptIndex implements Index {
+  /** What a file takes here and in the check, apart from its text. */
+  private static final int BYTES_PER_FILE = 560;
+
+  /** The files of a list's entries, and the forms that it was read from. */
+  private record Entries(List<ListedFile> forms, List<IndexedFile> files) {}
+
+  private final AptRelease release;
+  private final Map<String, Entries> lists = new LinkedHashMap<>();
+  private final Map<Octets, byte[]> fields = new HashMap<>();
+  private final List<String> onlyHashed = new ArrayList<>();
+
+  /** The rest of the heap is for the decoders and the caller. */
+  private long memory = Runtime.getRuntime().maxMemory() / 5 * 3;
+
+  private AptIndex(AptRelease release) {
+    this.release = release;
+  }
+
+  /** Reads every form of every list from the approver's copies. */
+  static AptIndex read(AptRelease release, IndexFiles copies) throws IOException {
+    AptIndex index = new AptIndex(release);
+    AptLists lists = new AptLists(release, copies);
+    // What can never be checked is reported before anything is read.
+    lists.forms().keySet().forEach(name -> AptListKind.of(release, name));
+    for (var list : lists.forms().entrySet()) {
+      String name = list.getKey();
+      List<ListedFile> forms = list.getValue();
+      AptListKind kind = AptListKind.of(release, name);
+      switch (kind) {
+        case PACKAGES, SOURCES ->
+            lists.read(forms, in -> index.add(name, kind, forms, in, Map.of(), copies));
+        case TRANSLATION -> {
+          lists.read(forms, in -> requireOnlyDescriptions(release.pathOf(name), in));
+          index.onlyHashed.add(name);
+        }
+        case CATALOGUE -> {
+          lists.read(forms, _ -> {});
+          if (!IndexPaths.name(name).equals("Release")) {
+            index.onlyHashed.add(name);
+          }
+        }
+      }
+    }
+    return index;
+  }
+
+  /**
+   * Reads this index's published predecessor. It fetches only the lists that differ, and shares the
+   * entries that do not.
+   */
+  AptIndex readPublished(AptRelease published, IndexFiles files) throws IOException {
+    AptIndex index = new AptIndex(published);
+    index.memory = memory;
+    AptLists earlier = new AptLists(published, files);
+    for (var list : earlier.forms().entrySet()) {
+      String name = list.getKey();
+      List<ListedFile> forms = list.getValue();
+      Entries next = lists.getOrDefault(name, new Entries(List.of(), List.of()));
+      if (forms.stream().anyMatch(next.forms()::contains)) {
+        index.lists.put(name, next);
+      } else if (List.of("Packages", "Sources").contains(IndexPaths.name(name))) {
+        Map<Octets, List<IndexedFile>> known =
+            next.files().stream().collect(Collectors.groupingBy(IndexedFile::entry));
+        AptListKind kind = AptListKind.of(published, name);
+        earlier.readAny(forms, in -> index.add(name, kind, forms, in, known, null));
+      }
+    }
+    return index;
+  }
+
+  /**
+   * @param known entries that need not be read again
+   * @param copies null if nothing will be compared with this index
+   */
+  private void add(
+      String name,
+      AptListKind kind,
+      List<ListedFile> forms,
+      InputStream content,
+      Map<Octets, List<IndexedFile>> known,
+      @Nullable IndexFiles copies)
+      throws IOException {
+    List<IndexedFile> files = new ArrayList<>();
+    AptEntries entries = new AptEntries(release, name, kind);
+    MessageDigest digest = Hashes.start(Hashes.SHA_256);
+    StanzaReader reader = new StanzaReader(release.pathOf(name), content);
+    for (Stanza stanza = reader.next(); stanza != null; stanza = reader.next()) {
+      Octets entry = stanza.hash(digest);
+      List<IndexedFile> same = known.get(entry);
+      if (same != null) {
+        use(Long.BYTES * (long) same.size());
+        files.addAll(same);
+        continue;
+      }
+      for (IndexedFile file : entries.filesOf(stanza, entry)) {
+        use(sizeOf(file));
+        files.add(file);
+        if (copies != null && hasFields(file) && copies.has(file.path())) {
+          byte[] text = stanza.text(AptFields::matters);
+          use(text.length);
+          fields.put(entry, text);
+        }
+      }
+    }
+    lists.put(name, new Entries(forms, files));
+  }
+
+  private static long sizeOf(IndexedFile file) {
+    IndexedFile.PackageName name = file.of().orElseThrow();
+    long size =
+        BYTES_PER_FILE + file.path().length() + name.name().length() + name.version().length();
+    for (String hex : file.digests().values()) {
+      size += 48 + hex.length();
+    }
+    return size;
+  }
+
+  private void use(long bytes) {
+    memory -= bytes;
+    if (memory < 0) {
+      throw new IndexException(
+          "%s names more packages than fit into %d MiB of memory: give Java more, as with COUNTERSIGN_JAVA_OPTS=-Xmx2g"
+              .formatted(shown(release.path()), Runtime.getRuntime().maxMemory() >> 20));
+    }
+  }
+
+  private static void requireOnlyDescriptions(String path, InputStream content) throws IOException {
+    StanzaReader reader = new StanzaReader(path, content);
+    for (Stanza stanza = reader.next(); stanza != null; stanza = reader.next()) {
+      for (String field : stanza.names()) {
+        if (!field.equals("package") && !AptFields.isDescription(field)) {
+          throw StanzaReader.malformed(
+              path,
+              "it gives %s the field %s, which is no description"
+                  .formatted(shown(stanza.value("package")), AptFields.title(field)));
+        }
+      }
+    }
+  }
+
+  private static boolean isSource(IndexedFile file) {
+    return file.of().orElseThrow().architecture().equals(AptEntries.SOURCE);
+  }
+
+  /** Returns false for the archives of a source package, whose fields are in its .dsc. */
+  private static boolean hasFields(IndexedFile file) {
+    return !isSource(file) || file.path().endsWith(".dsc");
+  }
+
+  @Override
+  public String identity() {
+    return Stream.of("origin", "suite", "codename")
+        .map(name -> AptFields.title(name) + " " + SafeText.quoted(release.field(name)))
+        .collect(Collectors.joining(", "));
+  }
+
+  @Override
+  public Optional<Instant> date() {
+    return release.date();
+  }
+
+  @Override
+  public Optional<Instant> validUntil() {
+    return release.validUntil();
+  }
+
+  @Override
+  public List<IndexedFile> files() {
+    List<IndexedFile> all = new ArrayList<>();
+    lists.values().forEach(list -> all.addAll(list.files()));
+    return all;
+  }
+
+  @Override
+  public void requireAgrees(IndexedFile file, Path copy) throws IOException {
+    if (!hasFields(file)) {
+      return;
+    }
+    byte[] text = fields.get(file.entry());
+    if (text == null) {
+      throw new IndexException(shown(file.path()) + " appeared during the check: run it again");
+    }
+    Stanza entry = Stanza.only(file.path(), text);
+    if (isSource(file)) {
+      AptFields.requireSourceAgrees(file.path(), entry, DebianPackages.source(file.path(), copy));
+    } else {
+      AptFields.requireBinaryAgrees(file.path(), entry, DebianPackages.control(file.path(), copy));
+    }
+  }
+
+  @Override
+  public int compareVersions(String one, String other) {
+    return DebianVersions.compare(one, other);
+  }
+
+  @Override
+  public List<String> notes(Optional<Index> published) {
+    List<String> notes = new ArrayList<>();
+    if (published.orElse(null) instanceof AptIndex earlier) {
+      for (String name : release.fieldsDifferingFrom(earlier.release)) {
+        notes.add(
+            "%s changes from \"%s\" to \"%s\""
+                .formatted(
+                    AptFields.title(name),
+                    shown(earlier.release.field(name)),
+                    shown(release.field(name))));
+      }
+    }
+    if (!onlyHashed.isEmpty()) {
+      notes.add(
+          "not checked against the packages, as they serve only searches and descriptions: "
+              + IndexPaths.some(onlyHashed));
+    }
+    return notes;
+  }
+}

@@ -1,0 +1,45 @@
+package io.countersign.admin.internal.index;
+
+import io.countersign.client.internal.DocumentDigests;
+import io.countersign.protocol.engine.FastProvider;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.Provider;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Set;
+
+/** The hash functions of indexes, by Java's names. */
+final class Hashes {
+  static final String SHA_256 = "SHA-256";
+
+  /** With MD5 or SHA-1 alone, two files can be made to fit one entry. */
+  private static final Set<String> STRONG =
+      Set.of("SHA-224", SHA_256, "SHA-384", "SHA-512", "SHA3-256", "SHA3-384", "SHA3-512");
+
+  private Hashes() {}
+
+  /** Prefers Conscrypt's function, because Java's own is slow under the quick compiler. */
+  static MessageDigest start(String name) {
+    Optional<Provider> fast = FastProvider.forVerification();
+    try {
+      return fast.isPresent()
+          ? MessageDigest.getInstance(name, fast.get())
+          : DocumentDigests.digest(name);
+    } catch (NoSuchAlgorithmException e) {
+      return DocumentDigests.digest(name);
+    }
+  }
+
+  /**
+   * @param names the functions under which an index has a file's hash
+   */
+  static void requireStrong(String path, Collection<String> names) {
+    if (Collections.disjoint(names, STRONG)) {
+      throw new IndexException(
+          "the entry of %s has no strong hash, and MD5 or SHA-1 can fit two files: ask for an index with SHA-256"
+              .formatted(IndexPaths.shown(path)));
+    }
+  }
+}
