@@ -16,5 +16,5 @@ exit /b 1
 :run
 rem With this copy, the command notices characters that java.exe has changed. Quotation marks around it would invert those in it.
 set COUNTERSIGN_ARGUMENTS=countersign %*
-"%COUNTERSIGN_JAVA%" --enable-native-access=ALL-UNNAMED -Xmx512m -XX:+UseSerialGC -Dcountersign.log=WARN -Dcountersign.log.form=text %COUNTERSIGN_JAVA_OPTS% -cp "%~dp0..\lib\*" io.countersign.deploy.ClientMain %*
+"%COUNTERSIGN_JAVA%" --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow -Xmx512m -XX:+UseSerialGC -Dcountersign.log=WARN -Dcountersign.log.form=text %COUNTERSIGN_JAVA_OPTS% -cp "%~dp0..\lib\*" io.countersign.deploy.ClientMain %*
 exit /b %ERRORLEVEL%

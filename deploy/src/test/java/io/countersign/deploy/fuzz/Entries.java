@@ -2,6 +2,7 @@ package io.countersign.deploy.fuzz;
 
 import io.countersign.acme.internal.AcmeParts;
 import io.countersign.admin.internal.incidents.devicelog.DeviceLogParts;
+import io.countersign.admin.internal.index.AptParts;
 import io.countersign.client.internal.link.BroadcastParts;
 import io.countersign.client.internal.link.DeliveryParts;
 import io.countersign.client.internal.link.JoseParts;
@@ -45,6 +46,7 @@ public final class Entries {
     single("satellites", Satellites::new);
     single("shares", ShareFiles::new);
     ALL.put("acme", AcmeParts::parts);
+    ALL.put("apt", AptParts::parts);
     ALL.put("ed25519", Entries::edwards);
     ALL.put("arguments", Arguments::parts);
     ALL.put("custody", Custodies::parts);
