@@ -3,6 +3,8 @@ package io.countersign.deploy.fuzz;
 import io.countersign.acme.internal.AcmeParts;
 import io.countersign.admin.internal.incidents.devicelog.DeviceLogParts;
 import io.countersign.admin.internal.index.AptParts;
+import io.countersign.admin.internal.index.ChecksumParts;
+import io.countersign.admin.internal.index.RepomdParts;
 import io.countersign.client.internal.link.BroadcastParts;
 import io.countersign.client.internal.link.DeliveryParts;
 import io.countersign.client.internal.link.JoseParts;
@@ -29,6 +31,7 @@ public final class Entries {
     single("beats", Beats::new);
     single("cards", Cards::new);
     single("ceremony", CeremonyMessages::new);
+    single("checksums", ChecksumParts::list);
     single("configuration", Configurations::new);
     single("dissents", Dissents::new);
     single("documents", Documents::new);
@@ -51,6 +54,7 @@ public final class Entries {
     ALL.put("arguments", Arguments::parts);
     ALL.put("custody", Custodies::parts);
     ALL.put("device-logs", DeviceLogParts::parts);
+    ALL.put("dnf", RepomdParts::parts);
     ALL.put("identities", Identities::parts);
     ALL.put("journals", Journals::parts);
     ALL.put("key-stores", KeyStores::parts);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.bouncycastle.jcajce.provider.digest.Blake2b;
 
 /**
  * The result of one pass over a document of any length.
@@ -81,10 +82,14 @@ public record DocumentDigests(long size, Map<String, Octets> digests, Optional<O
     }
   }
 
-  /** Returns a hash function that every JDK has. */
+  /** Returns a hash function that every JDK has, or {@code BLAKE2B-256} or {@code BLAKE2B-512}. */
   public static MessageDigest digest(String name) {
     try {
-      return MessageDigest.getInstance(name);
+      return switch (name) {
+        case "BLAKE2B-256" -> new Blake2b.Blake2b256();
+        case "BLAKE2B-512" -> new Blake2b.Blake2b512();
+        default -> MessageDigest.getInstance(name);
+      };
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every JDK has " + name, e);
     }

@@ -16,7 +16,16 @@ final class Hashes {
 
   /** With MD5 or SHA-1 alone, two files can be made to fit one entry. */
   private static final Set<String> STRONG =
-      Set.of("SHA-224", SHA_256, "SHA-384", "SHA-512", "SHA3-256", "SHA3-384", "SHA3-512");
+      Set.of(
+          "SHA-224",
+          SHA_256,
+          "SHA-384",
+          "SHA-512",
+          "SHA3-256",
+          "SHA3-384",
+          "SHA3-512",
+          "BLAKE2B-256",
+          "BLAKE2B-512");
 
   private Hashes() {}
 

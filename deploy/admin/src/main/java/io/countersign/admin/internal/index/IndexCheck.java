@@ -34,7 +34,7 @@ public final class IndexCheck {
   private static final List<IndexFormat> FORMATS =
       List.of(
           // The first that recognises a file reads it.
-          new AptFormat());
+          new AptFormat(), new RepomdFormat(), new ChecksumFormat());
 
   /** How far the requester's clock may be ahead. apt allows the same. */
   private static final Duration CLOCK_ERROR = Duration.ofSeconds(10);

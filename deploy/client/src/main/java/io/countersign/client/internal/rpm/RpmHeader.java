@@ -19,13 +19,13 @@ import java.util.Optional;
  */
 public record RpmHeader(
     String name, String version, String architecture, Optional<String> payloadSha256, long format) {
-  private static final int REGION = 63;
+  static final int REGION = 63;
   private static final int NAME = 1000;
   private static final int VERSION = 1001;
   private static final int RELEASE = 1002;
   private static final int EPOCH = 1003;
   private static final int ARCH = 1022;
-  private static final int SOURCE_RPM = 1044;
+  static final int SOURCE_RPM = 1044;
   private static final int SOURCE_PACKAGE = 1106;
   private static final int PAYLOAD_SHA256 = 5092;
   private static final int FORMAT = 5114;

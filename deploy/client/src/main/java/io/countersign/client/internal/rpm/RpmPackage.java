@@ -209,6 +209,15 @@ public final class RpmPackage {
     return fields;
   }
 
+  /** Returns what the header says of the package's files and dependencies. */
+  public RpmContents contents() {
+    try {
+      return RpmContents.parse(header);
+    } catch (FormatException e) {
+      throw damaged(file, String.valueOf(e.getMessage()));
+    }
+  }
+
   /** Returns the header's OpenPGP signatures, one packet after another. They are not verified. */
   public byte[] signatures() {
     try {

@@ -2,8 +2,10 @@ package io.countersign.client.internal.rpm;
 
 import io.countersign.client.FormatException;
 import java.nio.ByteBuffer;
+import java.nio.IntBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -123,6 +125,24 @@ final class TagTable {
 
   Optional<Long> number(int tag) {
     return get(tag, INT32).map(value -> Integer.toUnsignedLong(value.data().getInt(0)));
+  }
+
+  /** Returns the strings of a tag of any string type, with a character for each byte. */
+  List<String> strings(int tag) {
+    Value value = values.get(tag);
+    if (value == null) {
+      return List.of();
+    }
+    require(WIDTHS[value.type()] == 0);
+    return List.of(text(tag, value.type()).orElseThrow().split("\0", -1));
+  }
+
+  int[] numbers(int tag) {
+    IntBuffer data =
+        get(tag, INT32).map(value -> value.data().asIntBuffer()).orElse(IntBuffer.allocate(0));
+    int[] numbers = new int[data.limit()];
+    data.get(numbers);
+    return numbers;
   }
 
   void put(int tag, Value value) {

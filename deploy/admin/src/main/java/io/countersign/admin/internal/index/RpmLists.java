@@ -1,0 +1,162 @@
+package io.countersign.admin.internal.index;
+
+import static io.countersign.admin.internal.index.IndexPaths.shown;
+
+import io.countersign.admin.internal.index.StrictXml.Element;
+import io.countersign.admin.internal.index.StrictXml.Shape;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The packages of {@code primary.xml}, joined with their files from {@code filelists.xml}. */
+final class RpmLists {
+  // The limits of what stays in memory.
+  private static final int MOST_PACKAGES = 500_000;
+  private static final int MOST_KEPT_MIB = 512;
+
+  // dnf reads all three with one parser, so these two could otherwise add or change a package.
+  private static final Map<String, Shape> FILELISTS =
+      Map.of(
+          "filelists", Shape.of("xmlns packages", "", "package"),
+          "package", Shape.of("pkgid name arch", "version", "file"),
+          "version", RpmEntry.VERSION,
+          "file", Shape.leaf("type"));
+  private static final Map<String, Shape> OTHER =
+      Map.of(
+          "otherdata", Shape.of("xmlns packages", "", "package"),
+          "package", Shape.of("pkgid name arch", "version", "changelog"),
+          "version", RpmEntry.VERSION,
+          "changelog", Shape.leaf("author date"));
+
+  private final Map<String, RpmEntry> byPath;
+
+  /** The hash of each package's paths, by its checksum. */
+  private final Map<String, Octets> contents;
+
+  private final List<IndexedFile> files = new ArrayList<>();
+
+  private RpmLists(Map<String, RpmEntry> byPath, Map<String, Octets> contents, String filelists) {
+    this.byPath = byPath;
+    this.contents = contents;
+    for (RpmEntry entry : byPath.values()) {
+      Octets paths = contents.get(entry.id());
+      if (paths == null) {
+        throw Repodata.malformed(filelists, "lacks " + shown(entry.path()));
+      }
+      files.add(entry.file(paths));
+    }
+  }
+
+  /**
+   * Reads the lists at the same time.
+   *
+   * @param other has changelogs, which dnf only displays, so only its form is checked
+   */
+  static RpmLists read(Repodata primary, Repodata filelists, Optional<Repodata> other)
+      throws IOException {
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      var contents = threads.submit(() -> filelists.read(RpmLists::contents));
+      var changelogs = other.map(data -> threads.submit(() -> data.read(RpmLists::changelogs)));
+      var entries = primary.read((path, in) -> entries(primary.root(), path, in));
+      RpmLists lists = new RpmLists(entries, await(contents), filelists.path());
+      if (changelogs.isPresent()) {
+        await(changelogs.get());
+      }
+      return lists;
+    }
+  }
+
+  private static <T> T await(Future<T> task) throws IOException {
+    try {
+      return task.get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the check of repodata was interrupted");
+    } catch (ExecutionException e) {
+      switch (e.getCause()) {
+        case IOException unreadable -> throw unreadable;
+        case RuntimeException refusal -> throw refusal;
+        case null, default -> throw new IllegalStateException(e);
+      }
+    }
+  }
+
+  private static Map<String, RpmEntry> entries(String root, String path, InputStream in)
+      throws IOException {
+    Map<String, RpmEntry> entries = new LinkedHashMap<>();
+    AtomicLong kept = new AtomicLong();
+    StrictXml.read(
+        path,
+        in,
+        "metadata",
+        RpmEntry.GRAMMAR,
+        element -> {
+          RpmEntry entry = new RpmEntry(root, path, element);
+          if (entries.put(entry.path(), entry) != null) {
+            throw Repodata.malformed(path, "has %s twice".formatted(shown(entry.path())));
+          }
+          requireRoom(path, entries.size(), kept.addAndGet(entry.keptBytes()));
+        });
+    return entries;
+  }
+
+  private static Map<String, Octets> contents(String path, InputStream in) throws IOException {
+    Map<String, Octets> contents = new HashMap<>();
+    StrictXml.read(
+        path,
+        in,
+        "filelists",
+        FILELISTS,
+        element -> {
+          Octets paths = RpmEntry.hashOfPaths(element.texts("file"));
+          // A package that lies at two paths is listed twice.
+          if (!contents.computeIfAbsent(id(path, element), _ -> paths).equals(paths)) {
+            throw Repodata.malformed(
+                path, "has two lists of files for " + shown(element.attribute("name")));
+          }
+          requireRoom(path, contents.size(), 0);
+        });
+    return contents;
+  }
+
+  private static String changelogs(String path, InputStream in) throws IOException {
+    StrictXml.read(path, in, "otherdata", OTHER, element -> id(path, element));
+    return path;
+  }
+
+  /** Without this attribute, dnf would take the element for a new package. */
+  private static String id(String path, Element element) {
+    return Repodata.hex(path, element.attribute("pkgid"));
+  }
+
+  private static void requireRoom(String path, int packages, long bytes) {
+    if (packages > MOST_PACKAGES || bytes > MOST_KEPT_MIB << 20) {
+      throw new IndexException(
+          "%s has more than %d packages or %d MiB of dependencies, which is too much to check: split the repository"
+              .formatted(shown(path), MOST_PACKAGES, MOST_KEPT_MIB));
+    }
+  }
+
+  List<IndexedFile> files() {
+    return files;
+  }
+
+  void requireAgrees(String path, Path copy) throws IOException {
+    RpmEntry entry = Objects.requireNonNull(byPath.get(path), path);
+    entry.requireAgrees(copy, Objects.requireNonNull(contents.get(entry.id()), path));
+  }
+}
