@@ -26,6 +26,9 @@ final class AptFields {
   /** debootstrap and tasksel install packages of these priorities unasked. */
   private static final Set<String> INSTALLING = Set.of("required", "important", "standard");
 
+  private static final Map<String, String> JOINED =
+      Map.of("notautomatic", "NotAutomatic", "butautomaticupgrades", "ButAutomaticUpgrades");
+
   private AptFields() {}
 
   /** Returns false for the fields of an entry that no comparison needs. */
@@ -38,7 +41,6 @@ final class AptFields {
   }
 
   static void requireBinaryAgrees(String path, Stanza entry, Stanza control) {
-    // apt takes a priority by its first letters, in any case.
     String priority = entry.folded("priority").toLowerCase(Locale.ROOT);
     if (INSTALLING.stream().anyMatch(priority::startsWith)) {
       requireSame(path, "priority", entry.folded("priority"), control.folded("priority"));
@@ -97,7 +99,7 @@ final class AptFields {
 
   /** Returns a field's name as it is usually written. */
   static String title(String field) {
-    StringBuilder name = new StringBuilder(field);
+    StringBuilder name = new StringBuilder(JOINED.getOrDefault(field, field));
     for (int i = 0; i < name.length(); i++) {
       if (i == 0 || name.charAt(i - 1) == '-') {
         name.setCharAt(i, Character.toUpperCase(name.charAt(i)));

@@ -199,6 +199,7 @@ final class AptIndex implements Index {
 
   @Override
   public void requireAgrees(IndexedFile file, Path copy) throws IOException {
+    requireApartFromLists(file);
     if (!hasFields(file)) {
       return;
     }
@@ -212,6 +213,21 @@ final class AptIndex implements Index {
     } else {
       AptFields.requireBinaryAgrees(file.path(), entry, DebianPackages.control(file.path(), copy));
     }
+  }
+
+  /** An approver may have taken the lists from the requester, so nothing among them is a copy. */
+  private void requireApartFromLists(IndexedFile file) {
+    String step;
+    if (release.isBelowDists(file.path())) {
+      step = "outside dists, as in pool";
+    } else if (!isSource(file) && !file.path().matches(".*\\.[ud]?deb")) {
+      step = "in a file whose name ends in .deb, .udeb or .ddeb";
+    } else {
+      return;
+    }
+    throw new IndexException(
+        "%s may have come with the index, so it cannot count as your copy: ask for a repository that keeps the package %s"
+            .formatted(shown(file.path()), step));
   }
 
   @Override

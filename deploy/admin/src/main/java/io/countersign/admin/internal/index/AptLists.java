@@ -5,6 +5,7 @@ import static io.countersign.admin.internal.index.IndexPaths.shown;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
@@ -15,6 +16,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.commons.io.input.BoundedInputStream;
 
 /**
@@ -34,7 +40,7 @@ final class AptLists {
   private final AptRelease release;
   private final IndexFiles files;
   private final SortedMap<String, List<ListedFile>> forms = new TreeMap<>();
-  private long total;
+  private final AtomicLong total = new AtomicLong();
 
   AptLists(AptRelease release, IndexFiles files) {
     this.release = release;
@@ -69,15 +75,43 @@ final class AptLists {
         throw missing(form);
       }
     }
-    ListedFile first = present.getFirst();
-    Octets content =
-        unpack(first, open(first).orElseThrow(() -> missing(first)), all.getFirst(), reader);
-    for (ListedFile form : present.subList(1, present.size())) {
-      if (!unpack(form, open(form).orElseThrow(() -> missing(form)), form, _ -> {})
-          .equals(content)) {
-        throw new IndexException(saysOtherwise(form, first));
+    ListedFile first = present.removeFirst();
+    // The other forms are unpacked meanwhile, because xz alone takes as long as the parsing.
+    try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
+      try {
+        List<Future<Octets>> others =
+            present.stream()
+                .map(form -> beside.submit(() -> unpack(form, opened(form), form, _ -> {})))
+                .toList();
+        Octets content = unpack(first, opened(first), all.getFirst(), reader);
+        for (int i = 0; i < others.size(); i++) {
+          if (!resultOf(others.get(i)).equals(content)) {
+            throw new IndexException(saysOtherwise(present.get(i), first));
+          }
+        }
+      } finally {
+        beside.shutdownNow();
       }
     }
+  }
+
+  private static Octets resultOf(Future<Octets> task) throws IOException {
+    try {
+      return task.get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the check of the index was interrupted");
+    } catch (ExecutionException e) {
+      switch (e.getCause()) {
+        case IndexException refusal -> throw refusal;
+        case IOException failure -> throw failure;
+        case null, default -> throw new IllegalStateException(e.getCause());
+      }
+    }
+  }
+
+  private InputStream opened(ListedFile form) throws IOException {
+    return open(form).orElseThrow(() -> missing(form));
   }
 
   /** Reads one form of a file, a compressed one if it can. */
@@ -165,9 +199,9 @@ final class AptLists {
         packed.transferTo(OutputStream.nullOutputStream());
         throw e;
       }
-      total += counted.getCount();
+      total.addAndGet(counted.getCount());
     }
-    if (total > MAX_TOTAL) {
+    if (total.get() > MAX_TOTAL) {
       throw new IndexException(
           "the files that %s lists unpack to more than %d GiB, which is too much to check: list fewer"
               .formatted(shown(release.path()), MAX_TOTAL >> 30));

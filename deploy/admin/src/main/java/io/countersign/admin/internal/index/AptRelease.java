@@ -33,6 +33,8 @@ record AptRelease(
     Optional<Instant> validUntil,
     Map<String, String> fields,
     Map<String, ListedFile> files) {
+  private static final String DISTS = "dists/";
+
   /** apt-ftparchive lists its own half-written output. No client looks these up in the list. */
   private static final Set<String> ITSELF = Set.of("Release", "InRelease", "Release.gpg");
 
@@ -113,6 +115,16 @@ record AptRelease(
     return IndexPaths.directory(path) + name;
   }
 
+  /** Returns where {@code dists} begins in its path, or -1 in a flat repository. */
+  private int dists() {
+    return ("/" + path).lastIndexOf("/" + DISTS);
+  }
+
+  /** Ignores case, as some file systems do. */
+  boolean isBelowDists(String packagePath) {
+    return dists() >= 0 && packagePath.regionMatches(true, dists(), DISTS, 0, DISTS.length());
+  }
+
   /**
    * Returns the path of a package's file, which is stated from the URL in a client's settings. That
    * URL ends above {@code dists}. In a flat repository it ends at the {@code Release}, or above it
@@ -121,7 +133,7 @@ record AptRelease(
   String packagePath(String stated) {
     String file = IndexPaths.normal(stated);
     String directory = IndexPaths.directory(path);
-    int dists = ("/" + directory).lastIndexOf("/dists/");
+    int dists = dists();
     if (dists >= 0) {
       return dists == 0 ? file : directory.substring(0, dists) + file;
     }

@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The files of a repository: in an approver's directory, or where it is published. */
+/** The files of a repository: in an approver's directory, or where it is published. Thread-safe. */
 public interface IndexFiles {
   /**
    * Opens a file, or returns empty if there is none.

@@ -248,6 +248,15 @@ class AptFormatTest {
         () -> own.packages(widget.replace("amd64", "source")).follow(), "the architecture source");
   }
 
+  @Test
+  void whatCameWithTheListsIsNoCopy() throws IOException {
+    own.packages(own.add(SUITE + "main/evil.deb", control("evil", "1"), ""));
+    assertRefused(own::follow, SUITE + "main/evil.deb", "outside dists");
+
+    own.packages(own.add("Contents-amd64", control("evil", "1"), ""));
+    assertRefused(own::follow, "Contents-amd64", "ends in .deb");
+  }
+
   /** Writes a source package, and returns its entry. */
   private String source(String file) throws IOException {
     own.write("pool/widget_1.dsc", bytes(file));

@@ -194,7 +194,7 @@ class IndexCheckTest {
     assertThat(own.follow(server.publish(server.packages().release(fields))).notes())
         .containsExactly(
             "it never expires, but the published index is valid for 1 day",
-            "Notautomatic changes from \"yes\" to \"\"");
+            "NotAutomatic changes from \"yes\" to \"\"");
   }
 
   @Test
