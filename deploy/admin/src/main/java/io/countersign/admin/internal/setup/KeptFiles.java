@@ -29,11 +29,16 @@ record KeptFiles(ProjectFiles files) {
   List<String> differences(Ring ring, Map<FormatGroup, String> keys) throws IOException {
     SetupBlock setup = files.setup();
     List<String> lines = new ArrayList<>();
-    for (String format : setup.formats()) {
+    for (String format : setup.formats().stream().map(SetupBlock::signedAs).distinct().toList()) {
       Pattern rule = Pattern.compile("\\bas\"?\\s*[=:]\\s*\"?" + format + "(?![\\w-])");
       if (!rule.matcher(text(ProjectFiles.LIST)).find()) {
         lines.add(adviceToRewrite(ProjectFiles.LIST, "signs nothing as " + format));
       }
+    }
+    if (setup.formats().contains(SetupBlock.DNF)
+        && files.has(ProjectFiles.INDEXES)
+        && !text(ProjectFiles.INDEXES).contains("repomd.xml")) {
+      lines.add(adviceToRewrite(ProjectFiles.INDEXES, "does not sign repomd.xml"));
     }
     if (setup.ci().isPresent()) {
       SetupBlock.Ci ci = setup.ci().get();

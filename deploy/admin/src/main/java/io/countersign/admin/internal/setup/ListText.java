@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * Generates a team's first {@code signing.conf}, the list that says which files of a release are
- * signed and how. It has one rule for each signature format that the team ships.
+ * signed and how. It has rules for each signature format and repository that the team ships.
  */
 final class ListText {
   private static final String ALL = "**/*";
@@ -35,6 +35,20 @@ final class ListText {
         # Add a timestamp-url, without which signatures expire with the certificate.
       """;
 
+  /** The directory of an apt repository, below the list's {@code from} and {@code to}. */
+  static final String APT_DIRECTORY = "apt";
+
+  /** Old clients read only Release.gpg. No client looks for a package's own signature. */
+  private static final String APT_RULES =
+      """
+        # Build the apt repository in dist/%1$s: see docs/sign/repositories.md.
+        { files = "%1$s/dists/*/Release", %2$s, result = InRelease }
+        { files = "%1$s/dists/*/Release", %3$s, result = Release.gpg }\
+      """;
+
+  private static final String DETACHED_ADVICE =
+      "  # apt reads no signature beside a package. For a repository, see docs/sign/repositories.md.\n";
+
   private ListText() {}
 
   /**
@@ -43,6 +57,7 @@ final class ListText {
    * @param keys the name of the key for each group of formats
    */
   static String of(List<String> formats, Map<FormatGroup, String> keys) {
+    List<String> rules = ofFirstRound(formats);
     return """
     # What a release signs: see docs/reference/signing-list.md. Each pattern must match a file.
     from = dist
@@ -51,28 +66,41 @@ final class ListText {
     ]
     """
         .formatted(
-            formats.stream()
-                .map(format -> rule(format, formats, keys))
+            rules.stream()
+                .map(format -> rule(format, rules, keys))
                 .collect(Collectors.joining("\n")));
+  }
+
+  /** A dnf repository adds only its packages to the first round. */
+  private static List<String> ofFirstRound(List<String> formats) {
+    return formats.stream()
+        .map(format -> format.equals(SetupBlock.DNF) ? SetupBlock.signedAs(format) : format)
+        .distinct()
+        .toList();
   }
 
   /** Returns true if signing changes files, so that their checksums need a second round. */
   static boolean hasSecondRound(List<String> formats) {
-    return Stream.of("rpm", "authenticode", "jar").anyMatch(formats::contains);
+    return Stream.of("rpm", "authenticode", "jar").anyMatch(ofFirstRound(formats)::contains);
   }
 
   /** Returns the text of the second round's list. */
-  static String ofIndexes(Map<FormatGroup, String> keys) {
+  static String ofIndexes(List<String> formats, Map<FormatGroup, String> keys) {
     String format = keys.containsKey(FormatGroup.OPENPGP) ? "openpgp" : "cms";
     return """
-    # The second round of a release, which signs the checksums of all its files: see docs/guides/sign-the-indexes.md.
+    # The second round of a release, which signs the checksums of all its files: see docs/reference/signing-list.md.
     from = signed
     after = %s
     sign = [
-      { files = SHA256SUMS, %s }
+      { files = %s, %s }
     ]
     """
-        .formatted(ProjectFiles.LIST, signer(format, keys));
+        .formatted(
+            ProjectFiles.LIST,
+            formats.contains(SetupBlock.DNF)
+                ? "[ SHA256SUMS, \"repodata/repomd.xml\" ]"
+                : "SHA256SUMS",
+            signer(format, keys));
   }
 
   private static String signer(String format, Map<FormatGroup, String> keys) {
@@ -85,15 +113,15 @@ final class ListText {
   }
 
   private static String rule(String format, List<String> all, Map<FormatGroup, String> keys) {
+    if (format.equals(SetupBlock.APT)) {
+      return APT_RULES.formatted(
+          APT_DIRECTORY, signer("openpgp-clear", keys), signer("openpgp", keys));
+    }
     List<String> settings = new ArrayList<>();
     settings.add("files = \"" + PATTERNS.getOrDefault(format, ALL) + "\"");
-    String others =
-        all.stream()
-            .filter(PATTERNS::containsKey)
-            .map(other -> "\"" + PATTERNS.get(other) + "\"")
-            .collect(Collectors.joining(", "));
-    if (!PATTERNS.containsKey(format) && !others.isEmpty()) {
-      settings.add("except = [ " + others + " ]");
+    List<String> except = exceptions(format, all);
+    if (!except.isEmpty()) {
+      settings.add("except = [ \"" + String.join("\", \"", except) + "\" ]");
     }
     settings.add(signer(format, keys));
     if (SetupBlock.group(format) == FormatGroup.DSSE) {
@@ -103,9 +131,27 @@ final class ListText {
     } else if (format.equals("sshsig") && all.contains("raw")) {
       settings.add("result = \"{name}.ssh.sig\"");
     }
-    return (format.equals("authenticode") ? AUTHENTICODE_ADVICE : "")
-        + "  { "
-        + String.join(", ", settings)
-        + " }";
+    return advice(format, all) + "  { " + String.join(", ", settings) + " }";
+  }
+
+  /** Returns the patterns of the files that a format's rule would match, and other rules cover. */
+  private static List<String> exceptions(String format, List<String> all) {
+    List<String> patterns = new ArrayList<>();
+    boolean takesAll = !PATTERNS.containsKey(format);
+    if (takesAll) {
+      all.stream().filter(PATTERNS::containsKey).map(PATTERNS::get).forEach(patterns::add);
+    }
+    if (all.contains(SetupBlock.APT) && (takesAll || format.equals("openpgp-clear"))) {
+      patterns.add(APT_DIRECTORY + "/" + ALL);
+    }
+    return patterns;
+  }
+
+  private static String advice(String format, List<String> all) {
+    return switch (format) {
+      case "authenticode" -> AUTHENTICODE_ADVICE;
+      case "openpgp" -> all.contains(SetupBlock.APT) ? "" : DETACHED_ADVICE;
+      default -> "";
+    };
   }
 }

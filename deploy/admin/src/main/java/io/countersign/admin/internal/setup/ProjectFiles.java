@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 public record ProjectFiles(Path directory, SetupBlock setup) {
   static final String CONNECTION = "ring.connection";
   static final String LIST = "signing.conf";
-  private static final String INDEXES = "indexes.conf";
+  static final String INDEXES = "indexes.conf";
   private static final String KEYS = "keys";
   private static final Pattern AUDIENCE = Pattern.compile("countersign:[0-9a-f]{64}");
 
@@ -137,13 +137,12 @@ public record ProjectFiles(Path directory, SetupBlock setup) {
       throws IOException, InterruptedException {
     add(CONNECTION, connection.text());
     add(LIST, ListText.of(setup.formats(), keys));
-    boolean twoRounds = ListText.hasSecondRound(setup.formats());
-    if (twoRounds) {
-      add(INDEXES, ListText.ofIndexes(keys));
+    if (ListText.hasSecondRound(setup.formats())) {
+      add(INDEXES, ListText.ofIndexes(setup.formats(), keys));
     }
     if (setup.ci().isPresent()) {
       SetupBlock.Ci ci = setup.ci().get();
-      for (var file : Workflows.of(ci, workflow(ci), ring.genesis(), twoRounds).entrySet()) {
+      for (var file : Workflows.of(ci, workflow(ci), ring.genesis(), setup.formats()).entrySet()) {
         add(file.getKey(), file.getValue());
       }
     }
@@ -179,6 +178,9 @@ public record ProjectFiles(Path directory, SetupBlock setup) {
     steps.add(
         "Put your own steps in place of 'make dist' and 'make publish' in %s."
             .formatted(path(workflow(ci))));
+    if (setup.formats().contains(SetupBlock.DNF)) {
+      steps.add("Install createrepo_c in the job that runs it.");
+    }
     if (ci.system() == SetupBlock.CiSystem.GITLAB) {
       steps.add(
           (workflow(ci).equals(Workflows.GITLAB_FILE)

@@ -1,11 +1,13 @@
 package io.countersign.admin.internal.setup;
 
+import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.deploy.config.internal.SetupBlock.Ci;
 import io.countersign.protocol.evidence.internal.oidc.JobCredential;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -28,6 +30,26 @@ final class Workflows {
       (cd signed && find . -type f -printf '%P\\0' | LC_ALL=C sort -z | xargs -0 sha256sum --) >SHA256SUMS
       mv SHA256SUMS signed
       """;
+
+  /** Leaves out the SQLite files, which no approver can check, and uses what every dnf unpacks. */
+  private static final String DNF_INDEX =
+      "createrepo_c --no-database --general-compress-type=gz signed\n";
+
+  /** The Action carries only the files that are signed, which of an apt repository is Release. */
+  private static final String APT_UPLOAD =
+      """
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with: {name: %1$s, path: dist/%1$s, if-no-files-found: error, overwrite: true}
+      """
+          .formatted(ListText.APT_DIRECTORY);
+
+  private static final String APT_DOWNLOAD =
+      """
+      # The next step fails unless the signed index covers each of these files.
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with: {name: %1$s, path: signed/%1$s}
+      """
+          .formatted(ListText.APT_DIRECTORY);
 
   /** Versions before 6.0.2 drop a tag's annotation, which changes {@code git describe}. */
   private static final String CHECKOUT =
@@ -55,10 +77,13 @@ final class Workflows {
    * Returns each file's content, by its path in the repository.
    *
    * @param path of the file that has the team's own steps
-   * @param twoRounds true if a second round signs the checksums of the first
+   * @param formats as in {@link SetupBlock}
    */
-  static Map<String, String> of(Ci ci, String path, Octets genesis, boolean twoRounds)
+  static Map<String, String> of(Ci ci, String path, Octets genesis, List<String> formats)
       throws IOException {
+    boolean twoRounds = ListText.hasSecondRound(formats);
+    boolean hasApt = formats.contains(SetupBlock.APT);
+    String indexes = (formats.contains(SetupBlock.DNF) ? DNF_INDEX : "") + CHECKSUMS;
     String published = twoRounds ? "signed" : "dist and signed";
     String client = "'" + ci.client().replace("'", "''") + "'";
     return switch (ci.system()) {
@@ -86,6 +111,7 @@ final class Workflows {
                       with: {fetch-depth: 0}
                     # Your own steps, which leave the files in dist.
                     - run: make dist
+              %7$s\
                     - uses: ./.github/actions/countersign
                       with: {step: ask}
                 collect:
@@ -113,10 +139,11 @@ final class Workflows {
                                   # Ends with 'verify --list' of both rounds.
                                   with: {step: collect, list: indexes.conf, after: signing.conf, artifact: indexes, require: compared=2}
                           """
-                              .formatted(CHECKSUMS.indent(10), collectingJob(MAY_PUBLISH))
+                              .formatted(indexes.indent(10), collectingJob(MAY_PUBLISH, ""))
                           : "",
                       published,
-                      collectingJob(twoRounds ? MAY_READ : MAY_PUBLISH)),
+                      collectingJob(twoRounds ? MAY_READ : MAY_PUBLISH, hasApt ? APT_DOWNLOAD : ""),
+                      hasApt ? APT_UPLOAD.indent(6) : ""),
               ".github/actions/countersign/action.yml",
               shipped("github/action.yml"),
               ".github/actions/countersign/sign.sh",
@@ -180,7 +207,7 @@ final class Workflows {
                             rules: *release
                             needs: [sign-collect, indexes-ask]
                           """
-                              .formatted(CHECKSUMS.indent(4))
+                              .formatted(indexes.indent(4))
                           : "",
                       twoRounds ? "sign-collect, indexes-collect" : "sign-collect",
                       published),
@@ -189,16 +216,17 @@ final class Workflows {
     };
   }
 
-  private static String collectingJob(String permissions) {
+  private static String collectingJob(String permissions, String download) {
     return """
         runs-on: ubuntu-latest
         environment: release
     %s\
         steps:
           - uses: %s
+    %s\
           - uses: ./.github/actions/countersign
     """
-        .formatted(permissions.indent(4), CHECKOUT);
+        .formatted(permissions.indent(4), CHECKOUT, download.indent(6));
   }
 
   /** Returns a file of {@code deploy/ci}, which the build puts beside this class. */

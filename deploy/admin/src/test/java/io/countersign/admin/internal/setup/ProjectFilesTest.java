@@ -26,13 +26,18 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProjectFilesTest {
   private static final TestRing MADE = TestRing.shared(2, 3);
   private static final String CLIENT = "https://a.example/it's.zip";
   private static final Map<FormatGroup, String> KEYS =
       Map.of(FormatGroup.RAW, TestRing.MAIN, FormatGroup.CMS, TestRing.MAIN);
+  private static final Map<FormatGroup, String> ALL_KEYS =
+      Stream.of(FormatGroup.values())
+          .collect(Collectors.toMap(group -> group, RecommendedRing::keyName));
 
   @TempDir private Path folder;
   private final Ring ring = MADE.freshRing();
@@ -139,13 +144,94 @@ class ProjectFilesTest {
         .containsExactlyInAnyOrder("SETUP.EXE", "b.Exe", "c.dll", "e.MSI", "d.txt.asc");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"apt,openpgp", "openpgp,apt"})
+  void anAptRepositoryGetsOnlyTheSignaturesThatAptReads(String formats) throws IOException {
+    Path dist =
+        directory(
+            "dist",
+            "app.tar",
+            "apt/dists/stable/Release",
+            "apt/dists/stable/main/binary-amd64/Release",
+            "apt/dists/stable/main/binary-amd64/Packages",
+            "apt/pool/main/a/app/app_1_all.deb");
+    assertThat(results(list(SetupBlock.formats(List.of(formats)), dist)))
+        .containsExactlyInAnyOrder(
+            "app.tar.asc as openpgp",
+            "apt/dists/stable/InRelease as openpgp-clear",
+            "apt/dists/stable/Release.gpg as openpgp");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"dnf", "rpm,dnf"})
+  void aDnfRepositoryIsIndexedAfterItsPackagesAreSigned(String typed) throws IOException {
+    List<String> formats = SetupBlock.formats(List.of(typed));
+    assertThat(results(list(formats, directory("dist", "noarch/a.rpm"))))
+        .containsExactly("noarch/a.rpm as rpm");
+    assertThat(ListText.hasSecondRound(formats)).isTrue();
+
+    Path signed = directory("signed", "noarch/a.rpm", "repodata/repomd.xml", "SHA256SUMS");
+    String second =
+        ListText.ofIndexes(formats, ALL_KEYS)
+            .replace("from = signed", "from = " + quoted(signed))
+            .replace("after = signing.conf", "after = " + quoted(folder.resolve("signing.conf")));
+    assertThat(results(SigningList.read(Files.writeString(folder.resolve("indexes.conf"), second))))
+        .containsExactly("SHA256SUMS.asc as openpgp", "repodata/repomd.xml.asc as openpgp");
+  }
+
+  @ParameterizedTest
+  @EnumSource(SetupBlock.CiSystem.class)
+  void theWorkflowIndexesTheSignedRpmsBeforeItListsChecksums(SetupBlock.CiSystem system)
+      throws IOException {
+    assertThat(workflow(system, "dnf")).containsSubsequence("createrepo_c", "sha256sum");
+    assertThat(workflow(system, "rpm")).doesNotContain("createrepo_c");
+  }
+
+  @Test
+  void gitHubsWorkflowCarriesTheAptRepositoryToTheJobThatVerifiesIt() throws IOException {
+    String workflow = workflow(SetupBlock.CiSystem.GITHUB, "apt");
+    assertThat(workflow)
+        .containsSubsequence("make dist", "path: dist/apt", "path: signed/apt", "step: collect");
+    assertThat(Path.of("../ci/github/action.yml"))
+        .content()
+        .contains(
+            workflow
+                .lines()
+                .filter(line -> line.contains("-artifact@"))
+                .map(line -> line.replaceFirst(".*uses: ", ""))
+                .toList());
+  }
+
+  private String workflow(SetupBlock.CiSystem system, String format) throws IOException {
+    SetupBlock setup = files(system, format).setup();
+    return Workflows.of(setup.ci().orElseThrow(), "file", ring.genesis(), setup.formats())
+        .get("file");
+  }
+
+  private Path directory(String name, String... files) throws IOException {
+    for (String file : files) {
+      Path path = folder.resolve(name).resolve(file);
+      Files.createDirectories(path.getParent());
+      Files.writeString(path, file);
+    }
+    return folder.resolve(name);
+  }
+
+  private static List<String> results(SigningList list) throws IOException {
+    return ListedFiles.of(list).all().stream()
+        .map(item ->
+            list.to().relativize(item.result()).toString().replace('\\', '/')
+                + " as "
+                + item.rule().format().orElseThrow().name())
+        .toList();
+  }
+
+  private static String quoted(Path path) {
+    return "\"" + path.toString().replace('\\', '/') + "\"";
+  }
+
   private SigningList list(List<String> formats, Path dist) throws IOException {
-    Map<FormatGroup, String> keys =
-        Stream.of(FormatGroup.values())
-            .collect(Collectors.toMap(group -> group, RecommendedRing::keyName));
-    String text =
-        ListText.of(formats, keys)
-            .replace("from = dist", "from = \"" + dist.toString().replace('\\', '/') + "\"");
+    String text = ListText.of(formats, ALL_KEYS).replace("from = dist", "from = " + quoted(dist));
     return SigningList.read(Files.writeString(folder.resolve("signing.conf"), text));
   }
 

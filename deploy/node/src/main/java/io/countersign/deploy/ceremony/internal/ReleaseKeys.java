@@ -27,7 +27,7 @@ import java.util.Optional;
  * The signing keys that a new ring gets besides its admin key: one for each group of signature
  * formats. Writes them as entries of a ring file, or into a ceremony's plan.
  *
- * @param formats values of {@code sign --as}
+ * @param formats as in {@link SetupBlock}
  * @param main the name of the key for the group {@code raw}
  * @param type the type of each new key whose formats allow it; empty for the recommended type
  * @param bits the size of new RSA keys
@@ -103,7 +103,7 @@ public record ReleaseKeys(
   private List<KeyType> types(FormatGroup group) {
     boolean isOnlyRaw =
         formats.stream()
-            .filter(group.formats()::contains)
+            .filter(format -> SetupBlock.group(format) == group)
             .allMatch(FormatGroup.RAW.label()::equals);
     return isOnlyRaw ? List.of(KeyType.RSA, KeyType.ED25519) : RecommendedRing.keyTypes(group);
   }

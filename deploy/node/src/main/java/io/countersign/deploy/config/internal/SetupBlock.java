@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * new ring. The block holds what is set up after the key ceremony: public key files, backups,
  * reminders and a CI workflow.
  *
- * @param formats values of {@code sign --as}
+ * @param formats values of {@code sign --as}, {@link #APT} or {@link #DNF}
  * @param publisher the OpenPGP user ID, whose name is also the subject of the certificate request
  * @param custodians the people whose cards open backups, by name or by the path of an enrolment
  *     file; none for a ring on one machine
@@ -43,6 +43,12 @@ public record SetupBlock(
     Optional<Path> published,
     Optional<Ci> ci) {
   public static final String BLOCK = "setup";
+
+  /** A repository for apt, which a team names among its formats. */
+  public static final String APT = "apt";
+
+  /** A repository for dnf, which a team names among its formats. */
+  public static final String DNF = "dnf";
 
   /** The CI systems for which a workflow can be written. */
   public enum CiSystem {
@@ -74,7 +80,10 @@ public record SetupBlock(
    */
   public static List<String> formats(List<String> typed) {
     List<String> known =
-        Stream.of(FormatGroup.values()).flatMap(group -> group.formats().stream()).toList();
+        Stream.concat(
+                Stream.of(FormatGroup.values()).flatMap(group -> group.formats().stream()),
+                Stream.of(APT, DNF))
+            .toList();
     List<String> formats =
         typed.stream()
             .flatMap(Pattern.compile("[,\\s]+")::splitAsStream)
@@ -95,8 +104,17 @@ public record SetupBlock(
     return formats;
   }
 
+  /** Returns the value of {@code sign --as} for a format, or for a repository's first signature. */
+  public static String signedAs(String format) {
+    return switch (format) {
+      case APT -> "openpgp-clear";
+      case DNF -> "rpm";
+      default -> format;
+    };
+  }
+
   public static FormatGroup group(String format) {
-    return FormatGroup.of(format, Map.of()).orElseThrow();
+    return FormatGroup.of(signedAs(format), Map.of()).orElseThrow();
   }
 
   /** Returns the groups of these formats, in their order. */

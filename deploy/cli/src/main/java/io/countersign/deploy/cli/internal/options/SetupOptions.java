@@ -25,7 +25,7 @@ public final class SetupOptions {
       split = ",",
       paramLabel = "FORMAT",
       description =
-          "The formats of 'sign --as' that you ship, such as rpm,authenticode,openpgp (default: raw). The ring gets a key for each group of them.")
+          "The formats of 'sign --as' that you ship, such as rpm,authenticode,openpgp (default: raw), and apt or dnf for a repository. The ring gets a key for each group of them.")
   private List<String> formats = new ArrayList<>();
 
   @Option(

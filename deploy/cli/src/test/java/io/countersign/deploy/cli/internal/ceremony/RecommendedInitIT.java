@@ -92,6 +92,12 @@ class RecommendedInitIT {
   }
 
   @Test
+  void repositoriesGetTheKeyOfTheirSignatures() throws Exception {
+    assertThat(keys(init("--formats apt,dnf"))).containsExactly("packages 256");
+    assertThat(SetupBlock.in(file).orElseThrow().formats()).containsExactly("apt", "dnf");
+  }
+
+  @Test
   void unattendedKeysAreStillLimitedToTheirFormats() throws Exception {
     AccessPolicy policy = init("--formats rpm --unattended").access().policy();
 
