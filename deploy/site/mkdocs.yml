@@ -51,35 +51,21 @@ nav:
       - setup/heartbeats.md
       - setup/laptops.md
   - Sign:
-      - sign/how-to-sign.md
       - guides/sign-a-release-from-ci.md
-      - guides/sign-the-indexes.md
-      - guides/sign-packages.md
       - sign/signing.md
       - sign/signature-formats.md
-      - sign/ed25519.md
-      - guides/move-an-openpgp-key.md
+      - sign/repositories.md
       - sign/openpgp.md
+      - sign/ed25519.md
       - sign/existing-tools.md
       - sign/in-place-of-gpg.md
-      - guides/sign-what-was-rebuilt.md
       - sign/rebuilders.md
       - sign/evidence.md
-      - recipes/apt-repository.md
-      - recipes/maven-release.md
-      - recipes/git-tag.md
-      - recipes/windows-binary.md
-      - recipes/container-image.md
-      - recipes/jwt.md
   - Certificates:
-      - guides/root-ca-and-acme.md
-      - guides/acme-at-three-sites.md
       - sign/ca.md
       - sign/acme.md
-      - guides/ssh-certificates.md
       - sign/ssh-certificates.md
-      - recipes/offline-root-ca.md
-      - recipes/caddy.md
+      - sign/time-stamps.md
   - Approve and administer:
       - approve/approving.md
       - approve/console.md

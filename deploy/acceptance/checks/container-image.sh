@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs docs/recipes/container-image.md with an RSA and an Ed25519 key, and a registry on loopback. Needs cosign, oras and docker-registry.
+# Runs the section on container images of docs/sign/signature-formats.md with an RSA and an Ed25519 key, and a registry on loopback. Needs cosign, oras and docker-registry.
 # cosign has public services as defaults, so this runs in a network namespace of its own.
 # shellcheck disable=SC2016 # For the inner shell.
 [ "${1:-}" = --inside ] || exec unshare --net bash -c 'ip link set lo up && exec "$0" --inside' "$0"
@@ -39,7 +39,9 @@ for TYPE in ed25519 rsa; do
   says '[1-9]*' 'no matching' "${verified[@]}" older.pem
   must "${verified[@]}" older.pem --new-bundle-format=false
 
-  follow_page "$root/deploy/docs/recipes/container-image.md"
+  jq -n --arg image "${IMAGE##*:}" --arg file "$(sha256sum app.tar | cut -c-64)" '{_type: "https://in-toto.io/Statement/v1",
+    subject: [{name: "app.tar", digest: {sha256: $file}}, {name: "app", digest: {sha256: $image}}], predicateType: "https://slsa.dev/provenance/v1", predicate: {}}' >app.intoto
+  follow_sections sign/signature-formats.md 'Container images'
   must "${verified[@]}" image.pem
   must "${verified[@]}" cosign.pub
   says '[1-9]*' 'no matching' "${verified[@]}" older.pem

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs the commands of docs/sign/how-to-sign.md on small inputs, and compares their output with the page.
-# Needs the tools of '.ci/install --full', and root: cosign, Vault and pdfsig know public hosts, so they get only a loopback.
+# Runs the commands of docs/sign/signature-formats.md and existing-tools.md, and those for Vault, on small inputs. Compares their output with the pages.
+# Needs the tools of '.ci/install --full', and root: Vault and pdfsig know public hosts, so they get only a loopback.
 # VERBOSE=1 shows all output.
 [ "${1:-}" = --isolated ] || exec unshare --net bash "$0" --isolated
 # shellcheck source=deploy/acceptance/scenarios/library.sh
@@ -29,9 +29,6 @@ must helm create widget
 must helm package widget --version 1.0.0
 cp /usr/lib/systemd/boot/efi/systemd-boot*.efi boot.efi
 cc -c -x c -o widget.ko - <<<'int init_module(void) { return 0; }'
-digest=$(sha256sum widget.rpm | cut -d' ' -f1)
-jq -n --arg sha256 "$digest" '{_type: "https://in-toto.io/Statement/v1", subject: [{name: "widget.rpm", digest: {$sha256}}],
-  predicateType: "https://slsa.dev/provenance/v1", predicate: {}}' >statement.json
 
 cp "$root/deploy/client/target/countersign-jca.jar" .
 echo '<manifest package="org.example.app"/>' >AndroidManifest.xml
@@ -62,7 +59,9 @@ must pdftocairo -pdf outline.pdf report.pdf
 printf 'example.org. 3600 IN %s\n' 'SOA ns.example.net. admin.example.org. 1 3600 600 86400 600' 'NS ns.example.net.' >example.zone
 
 eventually grep -q 'Root Token' vault.log
-follow_page "$root/deploy/docs/sign/how-to-sign.md"
+follow_sections sign/signature-formats.md 'Keys and certificates' RPM 'Helm charts' 'Kernel modules' Authenticode
+follow_page "$root/deploy/docs/sign/existing-tools.md"
+follow_sections sign/ca.md 'A CA in Vault'
 
 # Debian does not package U-Boot's verifier.
 for byte in $(fdtget -t bx firmware.itb /images/firmware/signature value); do printf '%b' "\\x$byte"; done >update/root.img.sig

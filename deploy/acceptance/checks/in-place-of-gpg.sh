@@ -48,7 +48,7 @@ signing { useGpgCmd(); sign publishing.publications }
 END
 make_rpms "$PWD/built" 1
 cp built/*.rpm widget.rpm
-mkdir conf
+mkdir conf aptly-bin
 printf '%s\n' 'Codename: stable' 'Components: main' 'Architectures: amd64' 'SignWith: main' >conf/distributions
 must ostree init --repo=images --mode=archive
 mkdir -p app/debian/source
@@ -63,6 +63,12 @@ must aptly repo create app
 must aptly repo add app app_1.0.dsc
 
 follow_page "$root/deploy/docs/sign/in-place-of-gpg.md"
+ln -s "$(command -v countersign-gpg)" aptly-bin/gpg
+PATH=$PWD/aptly-bin:$PATH must aptly publish repo -gpg-provider=gpg2 -gpg-key=main -distribution=stable app
+PATH=$PWD/ring-bin:$PATH must reprepro export
+for file in target/app-1.0.pom.asc lib/build/libs/lib-1.0.jar.asc app_1.0.dsc app_1.0_source.changes {~/.aptly/public,.}/dists/stable/InRelease; do
+  must gpg --verify "$file"
+done
 must gpg --verify ~/.aptly/public/dists/stable/Release{.gpg,}
 must gpg --verify dists/stable/Release{.gpg,}
 must gpg --verify app_1.0_source.buildinfo

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Follows docs/guides/sign-a-release-from-ci.md and sign-the-indexes.md, with the files that `up --formats` writes.
+# Follows docs/guides/sign-a-release-from-ci.md, with the files that `up --formats` writes.
 # They are added to a project that has a pipeline, and ship releases in a row under locked keys, each in two rounds. At the end each release must still verify.
 #
 #   release-from-ci.sh github   act runs the workflow
@@ -19,7 +19,7 @@ system=${1:-}
 [[ $system =~ ^(github|gitlab)$ ]] || fail "name the CI system: github or gitlab"
 guide=$root/deploy/docs/guides/sign-a-release-from-ci.md
 reference=$root/deploy/docs/reference/ci-jobs.md
-indexes_guide=$root/deploy/docs/guides/sign-the-indexes.md
+repositories=$root/deploy/docs/sign/repositories.md
 client=${CLIENT:-$(compgen -G "$root/deploy/target/countersign-client-*.zip")} || fail "there is no client archive: run 'mvn -Pdist -DskipTests package'"
 project=$work/project
 tags=()
@@ -166,11 +166,12 @@ approve_indexes() {
   id=$(open_requests)
   for name in ben cy; do follow Confirm "s/countersign approve/at_terminal approve --yes/; s/ben.card/$name.card/"; done
 }
-# add_repository_index WORKFLOW: edits the project as sign-the-indexes.md says.
+# add_repository_index WORKFLOW: adds a dnf repository to the release.
 add_repository_index() {
-  block "$indexes_guide" indexes.conf | tee indexes.conf >"$project/indexes.conf"
-  sed -i 's/^\( *\)tar -C dist/\1createrepo_c signed\n&/' "$1"
+  block "$repositories" indexes.conf | tee indexes.conf >"$project/indexes.conf"
+  sed -i 's/^\( *\)tar -C dist/\1createrepo_c --no-database --general-compress-type=gz signed\n&/' "$1"
 }
+index_is_signed() { must gpgv --keyring ./packages.gpg signed/repodata/repomd.xml{.asc,}; }
 # The last job has verified both rounds, and stock tools accept each file that it has published.
 check_release() {
   take "$published"/{dist,signed,evidence}
@@ -229,7 +230,7 @@ on_github() {
   rm "$work/artifacts/indexes/signed/setup.exe"
   must github publish
   check_release
-  follow_page "$indexes_guide"
+  index_is_signed
 }
 
 # gitlab_second_round: runs the jobs after the first approval.
@@ -267,7 +268,7 @@ on_gitlab() {
   says 1 'ring.connection differs from the commit' gitlab sign-collect
   rm "$artifacts/sign-ask/ring.connection"
   gitlab_second_round
-  follow_page "$indexes_guide"
+  index_is_signed
 }
 
 # Checks what the generated workflow has published.

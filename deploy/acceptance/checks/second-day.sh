@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# On the ring of plain-ring.md, follows keys.md, console.md, acme-at-three-sites.md and sign-what-was-rebuilt.md, and counts their commands.
+# On the ring of plain-ring.md, follows keys.md, console.md, sign/acme.md and sign/rebuilders.md, and counts their commands.
 # Then it looks at the busiest host from inside its units. NO_DEALER=1 makes a ring without a dealer.
 # Needs root, and `mvn -Pdist -DskipTests package`.
 # shellcheck source=../library/sites.sh

@@ -5,6 +5,16 @@
 # console_lines PAGE: the lines of its "console" blocks. One that ends with a backslash is joined to the next.
 console_lines() { awk '/^```/ { inside = ($0 == "```console"); next } inside { if (sub(/ \\$/, "")) printf "%s", $0; else print }' "$1"; }
 
+# section PAGE HEADING...: the text under those headings, each with its subsections.
+section() {
+  local heading
+  for heading in "${@:2}"; do
+    awk -v wanted="$heading" '/^```/ { fenced = !fenced }
+      !fenced && /^#+ / { if (length($1) <= level) exit; if (substr($0, length($1) + 2) == wanted) level = length($1) }
+      level; END { exit !level }' "$1" || fail "${1##*/} has no section '$heading'"
+  done
+}
+
 normalize() {
   sed -E 's/[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z/TIME/g; s/[0-9a-f]{16,}/ID/g; s/[0-9][0-9.]* ?m?s\b/DURATION/g; s/[[:space:]]+/ /g; s/^ //; s/ $//'
 }
@@ -43,4 +53,30 @@ follow_page() {
   [ "$page_commands" -gt 0 ] || fail "${1##*/} has no commands"
   [ "$page_missing" -eq 0 ] || fail "$page_missing lines of ${1##*/} were not printed"
   say "all $page_commands commands of ${1##*/} printed what it shows"
+}
+
+# follow_sections PAGE HEADING...: follow_page for a part of a page, whose path starts at deploy/docs.
+follow_sections() {
+  section "${root:?}/deploy/docs/$1" "${@:2}" >"$work/${1##*/}"
+  follow_page "$work/${1##*/}"
+}
+
+# Ada and Bo of the trial ring approve every request, until stop_approving. What they read goes to approvals.log.
+start_approving() {
+  local name id
+  touch approving
+  while [ -e approving ]; do
+    sleep 2
+    for name in ada bo; do
+      for id in $(countersign inbox --card $name.card | awk '$2 == "open" { print $1 }'); do
+        # The request may have ended since the list was made.
+        countersign approve "$id" --card $name.card --yes || true
+      done
+    done
+  done </dev/null >approvals.log 2>&1 &
+  page_approvers=$!
+}
+stop_approving() {
+  rm approving
+  wait "$page_approvers"
 }

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # The variables are those of sites.sh.
-# Follows acme-at-three-sites.md. Needs sites-start.sh, and this machine's certbot and pebble-challtestsrv.
+# Follows the set-up of docs/sign/acme.md. Needs sites-start.sh, and this machine's certbot and pebble-challtestsrv.
 
 # give_resolver SITE: answers on that host's loopback for the servers' host and the client.
 give_resolver() {
@@ -43,11 +43,11 @@ is_good_or_pause() { on user@ada 'countersign status' | has_line ': good$' || ! 
 
 # acme_at_sites [OPTIONS]: with these further options of Ada's command.
 acme_at_sites() {
-  local host unit count
-  page_turn "$guides/acme-at-three-sites.md"
+  local host unit count page=$root/deploy/docs/sign/acme.md
+  page_turn <(section "$page" 'Set it up')
   count=$(($(count_until 'certbot certonly') - $(places_of approve | wc -w)))
   ((count + 2 <= 12)) || fail "$count commands and two repetitions to certbot's certificate"
-  has_line "It takes $count commands" "$guides/acme-at-three-sites.md" || fail "the guide has $count commands, and says otherwise"
+  has_line "It takes $count commands" "$page" || fail "the guide has $count commands, and says otherwise"
   web_host
   on fra 'cp -rT /etc/systemd/system/countersign{,-serve}@.service.d 2>/dev/null; systemctl daemon-reload'
   for host in fra ams par; do give_resolver "$host"; done

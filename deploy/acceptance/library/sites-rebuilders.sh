@@ -1,14 +1,27 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # The variables are those of sites.sh.
-# Follows sign-what-was-rebuilt.md. Needs sites-start.sh, sites-acme.sh, and the key of administer/keys.md.
+# Follows docs/sign/rebuilders.md. Needs sites-start.sh, sites-acme.sh, and the key of administer/keys.md.
 
 # printed_request NUMBER: the id of that request of 'key rebuilders'.
 printed_request() {
   grep -aoP 'request \K[0-9a-f]{64}' "$(output '--wait 1h' ada)" | awk -v wanted="$1" '!seen[$0]++ && ++n == wanted { print } END { exit n < wanted }'
 }
 
+# The builds that the page supposes, in its notation.
+sample_builds() {
+  cat <<'END'
+```console
+[ada fra ams par]$ install -d app app/DEBIAN && printf 'Package: app\nVersion: 1\nArchitecture: all\nMaintainer: Ada\nDescription: app\n' >app/DEBIAN/control && chmod 644 app/DEBIAN/control
+[par]$ echo 'let me in' >app/backdoor
+[ada fra ams par]$ SOURCE_DATE_EPOCH=1700000000 dpkg-deb --root-owner-group --build app
+[fra par]$ install -m 644 app.deb /srv/builds/
+```
+END
+}
+
 rebuilders_at_sites() {
   local host number
-  page_turn "$guides/sign-what-was-rebuilt.md"
+  page_turn "$root/deploy/docs/sign/rebuilders.md"
+  page_read <(sample_builds)
   patiently 1 hidden fra 'sudo countersign node configure fra-approvers --builds /home'
   has_line 'unit cannot read' "$work/hidden.log" || fail "a hidden directory: $(cat "$work/hidden.log")"
   follow 'sudo install'

@@ -9,7 +9,7 @@ import { launch, newPerson } from './people.js';
 
 const SITE = process.env.SITE;
 const TYPES = { '.html': 'text/html', '.css': 'text/css', '.js': 'text/javascript', '.svg': 'image/svg+xml' };
-const GUIDE = 'guides/root-ca-and-acme.html';
+const GUIDE = 'sign/acme.html';
 const files = readdirSync(SITE, { recursive: true, withFileTypes: true })
   .filter((entry) => entry.isFile())
   .map((entry) => relative(SITE, join(entry.parentPath, entry.name)));
@@ -91,7 +91,7 @@ test('the navigation lists each page once, and every entry has a title', async (
 
 test('the search finds a guide', async () => {
   await page.goto(`${base}index.html`);
-  await page.getByRole('textbox', { name: 'Search' }).pressSequentially('root CA ACME');
+  await page.getByRole('textbox', { name: 'Search' }).pressSequentially('ACME validator');
   await page.locator(`.md-search-result__item:nth-child(-n+3) > a[href*="${GUIDE}"]`).first().click();
   await page.waitForURL(`${base}${GUIDE}*`);
 });

@@ -26,7 +26,7 @@ class ManualIT {
 
   /** Types of other projects that the manual names and no source file imports. */
   private static final Set<String> FOREIGN =
-      Set.of("MsiDigitalSignatureEx", "SignWith", "EventSource", "JacksonMigration");
+      Set.of("MsiDigitalSignatureEx", "SignWith", "ValidFor", "EventSource", "JacksonMigration");
 
   @Test
   void everyLinkResolves() throws IOException {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Give a ring of sites a root CA and an ACME key.",
       "One ceremony makes the keys root and acme. People then approve one record, with the limits, the validators and the servers, and one request for both CA certificates. An existing key root is used."
-          + " Repeat the command to resume, or to add a later site's validator. See docs/guides/acme-at-three-sites.md.",
+          + " Repeat the command to resume, or to add a later site's validator. See docs/sign/acme.md.",
       "Example: countersign ca acme init *.validator *-server.join --domain example.org --host acme.example.org",
       ChangeOptions.EXITS
     },
