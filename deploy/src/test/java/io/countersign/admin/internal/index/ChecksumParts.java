@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.countersign.deploy.fuzz.Entry;
 import io.countersign.deploy.fuzz.Form;
 import io.countersign.deploy.fuzz.Part;
-import java.io.IOException;
 import java.util.Optional;
 
 /** Fuzzes lists of checksums. */
@@ -24,7 +23,7 @@ public final class ChecksumParts {
         .refusing(IndexException.class);
   }
 
-  private static void read(byte[] list) throws IOException {
+  private static void read(byte[] list) {
     ChecksumFormat format = new ChecksumFormat();
     Part.accepted(format.recognises("any", list) || format.recognises("a.sha256", list));
     for (IndexedFile file : format.read("a.sha256", list, _ -> Optional.empty()).files()) {

@@ -8,26 +8,21 @@ import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.format.FormatText;
 import io.countersign.protocol.internal.text.MarkedText;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A list of checksums, such as {@code SHA256SUMS}, or one file's {@code FILE.sha256}. */
 final class ChecksumFormat implements IndexFormat {
-  private static final String SHA512 = "SHA-512";
-  private static final String BLAKE2B = "BLAKE2B-512";
   private static final String FUNCTION = "(?:md5|sha-?(?:1|224|256|384|512)|b2|blake2b?)";
 
   private static final Pattern OF_ONE_FILE =
@@ -110,15 +105,8 @@ final class ChecksumFormat implements IndexFormat {
   }
 
   @Override
-  public Index read(String path, byte[] content, IndexFiles files) throws IOException {
-    List<ChecksumLine> lines = lines(path, content);
-    return listed(path, lines, isFromB2sum(path, lines, files));
-  }
-
-  /** An entry's hash does not depend on the hash function, so no file is fetched to find that. */
-  @Override
-  public Index readPublished(String path, byte[] content, IndexFiles files, Index next) {
-    return listed(path, lines(path, content), false);
+  public Index read(String path, byte[] content, IndexFiles files) {
+    return listed(path, lines(path, content));
   }
 
   private static List<ChecksumLine> lines(String path, byte[] content) {
@@ -150,37 +138,11 @@ final class ChecksumFormat implements IndexFormat {
     }
   }
 
-  /** b2sum and sha512sum write lines of one form, so the first copy that fits either decides. */
-  private static boolean isFromB2sum(String path, List<ChecksumLine> lines, IndexFiles files)
-      throws IOException {
-    if (IndexPaths.name(path).toLowerCase(Locale.ROOT).contains("sha512")) {
-      return false;
-    }
-    for (ChecksumLine line : lines) {
-      Optional<InputStream> copy =
-          isAmbiguous(line) ? files.open(pathOf(path, line)) : Optional.empty();
-      if (copy.isPresent()) {
-        try (InputStream in = copy.get()) {
-          DocumentDigests found = DocumentDigests.read(in, List.of(SHA512, BLAKE2B));
-          if (found.digests().values().stream().anyMatch(one -> one.hex().equals(line.hex()))) {
-            return found.under(BLAKE2B).hex().equals(line.hex());
-          }
-        }
-      }
-    }
-    // No copy fits as it is, but one may once it is signed inside.
-    return IndexPaths.name(path).matches("(?i)(.*[-_.])?(b2|blake2b?)(sums?)?(\\.txt)?");
-  }
-
-  private static boolean isAmbiguous(ChecksumLine line) {
-    return line.tag().isEmpty() && line.function().equals(Optional.of(SHA512));
-  }
-
-  private static Index listed(String path, List<ChecksumLine> lines, boolean fromB2sum) {
+  private static Index listed(String path, List<ChecksumLine> lines) {
     Map<String, Map<String, String>> byPath = new LinkedHashMap<>();
     for (ChecksumLine line : lines) {
       String file = pathOf(path, line);
-      String function = fromB2sum && isAmbiguous(line) ? BLAKE2B : line.function().orElseThrow();
+      String function = line.function().orElseThrow();
       String earlier = byPath.computeIfAbsent(file, _ -> new TreeMap<>()).put(function, line.hex());
       if (earlier != null && !earlier.equals(line.hex())) {
         throw refusal(path, "has two checksums for " + shown(file));
@@ -188,7 +150,7 @@ final class ChecksumFormat implements IndexFormat {
     }
     List<IndexedFile> files = new ArrayList<>();
     byPath.forEach((file, digests) -> {
-      byte[] entry = String.join(" ", new TreeSet<>(digests.values())).getBytes(UTF_8);
+      byte[] entry = digests.toString().getBytes(UTF_8);
       files.add(
           new IndexedFile(
               file,

@@ -73,6 +73,9 @@ record ChecksumLine(Form form, String tag, String hex, String name) {
   /** Returns Java's name of the hash function, or empty if it is unknown or has another length. */
   Optional<String> function() {
     String usual = BY_LENGTH.getOrDefault(hex.length(), "");
+    if (tag.isEmpty() && usual.equals("SHA-512")) {
+      return Optional.of(Hashes.SHA_512_OR_BLAKE2B);
+    }
     int bits = 4 * hex.length();
     String word = tag.toUpperCase(Locale.ROOT).replaceFirst("^SHA2-", "SHA");
     if (!usual.isEmpty()

@@ -7,12 +7,16 @@ import java.security.NoSuchAlgorithmException;
 import java.security.Provider;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /** The hash functions of indexes, by Java's names. */
 final class Hashes {
   static final String SHA_256 = "SHA-256";
+
+  /** sha512sum and b2sum write lines of one form, so a file may fit under either function. */
+  static final String SHA_512_OR_BLAKE2B = "SHA-512 or BLAKE2B-512";
 
   /** With MD5 or SHA-1 alone, two files can be made to fit one entry. */
   private static final Set<String> STRONG =
@@ -25,9 +29,15 @@ final class Hashes {
           "SHA3-384",
           "SHA3-512",
           "BLAKE2B-256",
-          "BLAKE2B-512");
+          "BLAKE2B-512",
+          SHA_512_OR_BLAKE2B);
 
   private Hashes() {}
+
+  /** Returns the functions that an entry's name of a hash can mean. */
+  static List<String> meantBy(String name) {
+    return name.equals(SHA_512_OR_BLAKE2B) ? List.of("SHA-512", "BLAKE2B-512") : List.of(name);
+  }
 
   /** Prefers Conscrypt's function, because Java's own is slow under the quick compiler. */
   static MessageDigest start(String name) {

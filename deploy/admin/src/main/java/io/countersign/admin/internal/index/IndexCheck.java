@@ -305,7 +305,8 @@ public final class IndexCheck {
   /** Checks every hash, because clients differ in which they check. */
   private static boolean fits(List<IndexedFile> entries, Path file) throws IOException {
     Set<String> hashes = new HashSet<>();
-    entries.forEach(entry -> hashes.addAll(entry.digests().keySet()));
+    entries.forEach(
+        entry -> entry.digests().keySet().forEach(name -> hashes.addAll(Hashes.meantBy(name))));
     DocumentDigests found;
     try (InputStream in = Files.newInputStream(file)) {
       found = DocumentDigests.read(in, hashes);
@@ -314,6 +315,8 @@ public final class IndexCheck {
         .allMatch(entry ->
             entry.size().orElse(found.size()) == found.size()
                 && entry.digests().entrySet().stream()
-                    .allMatch(hash -> found.under(hash.getKey()).hex().equals(hash.getValue())));
+                    .allMatch(hash ->
+                        Hashes.meantBy(hash.getKey()).stream()
+                            .anyMatch(name -> found.under(name).hex().equals(hash.getValue()))));
   }
 }

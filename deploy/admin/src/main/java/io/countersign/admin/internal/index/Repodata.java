@@ -95,23 +95,29 @@ record Repodata(String root, Element data, IndexFiles files) {
     return root + DIRECTORY + "repomd.xml";
   }
 
-  /** Reads the file once, and checks its sizes and hashes, packed and unpacked. */
-  <T> T read(Reading<T> reading) throws IOException {
+  InputStream open() throws IOException {
     String path = path();
-    Checksum checksum = Checksum.of(repomd(), data.child("checksum"));
-    try (InputStream in = files.open(path).orElseThrow(() -> missing(path))) {
-      Measured packed = new Measured(in, checksum, size("size"));
-      T result;
-      try {
-        result = unpack(path, CloseShieldInputStream.wrap(packed.stream), reading);
-      } catch (IndexException e) {
-        // Another file than the stated one explains any other fault.
-        packed.requireStated(path, "checksum and size");
-        throw e;
-      }
+    return files.open(path).orElseThrow(() -> missing(path));
+  }
+
+  /**
+   * Reads the file once, and checks its sizes and hashes, packed and unpacked.
+   *
+   * @param in from {@link #open}; it stays open
+   */
+  <T> T read(InputStream in, Reading<T> reading) throws IOException {
+    String path = path();
+    Measured packed = new Measured(in, Checksum.of(repomd(), data.child("checksum")), size("size"));
+    T result;
+    try {
+      result = unpack(path, CloseShieldInputStream.wrap(packed.stream), reading);
+    } catch (IndexException e) {
+      // Another file than the stated one explains any other fault.
       packed.requireStated(path, "checksum and size");
-      return result;
+      throw e;
     }
+    packed.requireStated(path, "checksum and size");
+    return result;
   }
 
   private <T> T unpack(String path, InputStream packed, Reading<T> reading) throws IOException {

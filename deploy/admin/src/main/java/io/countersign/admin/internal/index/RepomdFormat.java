@@ -9,6 +9,7 @@ import io.countersign.client.internal.format.FormatText;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -106,14 +107,13 @@ final class RepomdFormat implements IndexFormat {
       requireCheckable(path, byType.values().stream().toList());
     }
     List<IndexedFile> others = filesWithoutPackage(List.copyOf(byType.values()));
-    return new RepomdIndex(
-        identity(children),
-        date(path, children),
-        RpmLists.read(
-            required(path, byType, "primary"),
-            required(path, byType, "filelists"),
-            Optional.ofNullable(published ? null : byType.get("other"))),
-        others);
+    Repodata primary = required(path, byType, "primary");
+    Repodata filelists = required(path, byType, "filelists");
+    RpmLists packages =
+        published
+            ? RpmLists.readPublished(primary, filelists)
+            : RpmLists.read(primary, filelists, Optional.ofNullable(byType.get("other")));
+    return new RepomdIndex(identity(children), date(path, children), packages, others);
   }
 
   /** Two runs of createrepo_c give this only if the packages' files also have the same times. */
@@ -216,12 +216,20 @@ final class RepomdFormat implements IndexFormat {
       if (PACKAGE_LISTS.contains(data.type()) || leftOutBy(data).isPresent()) {
         continue;
       }
-      Octets hash =
-          data.read((_, in) -> DocumentDigests.read(in, List.of("SHA-256"))).under("SHA-256");
+      Octets hash;
+      try (InputStream packed = data.open()) {
+        hash =
+            data.read(packed, (_, in) -> DocumentDigests.read(in, List.of(Hashes.SHA_256)))
+                .under(Hashes.SHA_256);
+      }
       String own = data.root() + ownName(data.type());
       var file =
           new IndexedFile(
-              own, OptionalLong.empty(), Map.of("SHA-256", hash.hex()), Optional.empty(), hash);
+              own,
+              OptionalLong.empty(),
+              Map.of(Hashes.SHA_256, hash.hex()),
+              Optional.empty(),
+              hash);
       if (!byPath.computeIfAbsent(own, _ -> file).equals(file)) {
         throw Repodata.malformed(data.path(), "differs from another form of " + shown(own));
       }

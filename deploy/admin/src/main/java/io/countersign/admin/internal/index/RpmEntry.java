@@ -50,6 +50,9 @@ final class RpmEntry {
 
   private static final String END = "\0";
 
+  /** Precedes a file, as the number of its kind precedes a dependency. */
+  private static final String FILE = "";
+
   private final String path;
   private final long size;
   private final Checksum checksum;
@@ -60,8 +63,9 @@ final class RpmEntry {
   /**
    * @param root the repository's directory, with its last slash
    * @param list the path of {@code primary.xml}
+   * @param withClaims false if it will not be compared with a copy
    */
-  RpmEntry(String root, String list, Element element) {
+  RpmEntry(String root, String list, Element element, boolean withClaims) {
     String location = Repodata.location(list, element);
     path = root + location;
     if (IN_REPODATA.matcher(location).find()) {
@@ -75,7 +79,7 @@ final class RpmEntry {
             element.child("name").text(),
             withoutZeroEpoch(version(element.child("version"))),
             element.child("arch").text());
-    claims = claims(list, element).getBytes(UTF_8);
+    claims = withClaims ? claims(list, element).getBytes(UTF_8) : new byte[0];
     hash = hash(appendWithoutFileTime(element, new StringBuilder()).toString());
   }
 
@@ -132,7 +136,7 @@ final class RpmEntry {
     all.add(element.child("summary").text());
     for (Element part : format.children()) {
       if (part.name().equals("file")) {
-        all.add("file");
+        all.add(FILE);
         all.add(part.text());
       }
       for (Element one : part.children()) {
@@ -141,7 +145,7 @@ final class RpmEntry {
         if ((comparison.isEmpty() && one.has("flags")) || pre.length() > 1) {
           throw Repodata.malformed(list, "has a malformed dependency of " + shown(path));
         }
-        all.add(part.name());
+        all.add(Integer.toString(DEPENDENCIES.indexOf(part.name())));
         all.add(one.attribute("name"));
         all.add(comparison);
         all.add(comparison.isEmpty() ? "" : version(one));
@@ -245,12 +249,12 @@ final class RpmEntry {
     List<String> files = new ArrayList<>();
     while (stated.hasNext()) {
       String kind = stated.next();
-      if (kind.equals("file")) {
+      if (kind.equals(FILE)) {
         files.add(stated.next());
       } else {
         dependencies.add(
             new RpmDependency(
-                kind.substring("rpm:".length()),
+                DEPENDENCIES.get(Integer.parseInt(kind)).substring("rpm:".length()),
                 stated.next(),
                 stated.next(),
                 stated.next(),

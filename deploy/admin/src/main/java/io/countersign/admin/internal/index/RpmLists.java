@@ -24,9 +24,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The packages of {@code primary.xml}, joined with their files from {@code filelists.xml}. */
 final class RpmLists {
-  // The limits of what stays in memory.
-  private static final int MOST_PACKAGES = 500_000;
-  private static final int MOST_KEPT_MIB = 512;
+  /** The memory for a package, apart from its entry's text. */
+  private static final int PACKAGE_BYTES = 600;
 
   // dnf reads all three with one parser, so these two could otherwise add or change a package.
   private static final Map<String, Shape> FILELISTS =
@@ -62,16 +61,34 @@ final class RpmLists {
   }
 
   /**
-   * Reads the lists at the same time.
-   *
    * @param other has changelogs, which dnf only displays, so only its form is checked
    */
   static RpmLists read(Repodata primary, Repodata filelists, Optional<Repodata> other)
       throws IOException {
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      var contents = threads.submit(() -> filelists.read(RpmLists::contents));
-      var changelogs = other.map(data -> threads.submit(() -> data.read(RpmLists::changelogs)));
-      var entries = primary.read((path, in) -> entries(primary.root(), path, in));
+    return read(primary, filelists, other, /* withClaims= */ true);
+  }
+
+  /** Keeps nothing for {@link #requireAgrees}. */
+  static RpmLists readPublished(Repodata primary, Repodata filelists) throws IOException {
+    return read(primary, filelists, Optional.empty(), /* withClaims= */ false);
+  }
+
+  /** Reads the lists at the same time. Only this thread opens files. */
+  private static RpmLists read(
+      Repodata primary, Repodata filelists, Optional<Repodata> other, boolean withClaims)
+      throws IOException {
+    // The new and the published index are in memory together.
+    long room = Runtime.getRuntime().maxMemory() / 10 * (withClaims ? 6 : 2);
+    try (InputStream first = primary.open();
+        InputStream second = filelists.open();
+        InputStream third = other.isPresent() ? other.get().open() : InputStream.nullInputStream();
+        ExecutorService threads = Executors.newCachedThreadPool()) {
+      var contents =
+          threads.submit(() -> filelists.read(second, (path, in) -> contents(path, in, room)));
+      var changelogs =
+          other.map(data -> threads.submit(() -> data.read(third, RpmLists::changelogs)));
+      var entries =
+          primary.read(first, (path, in) -> entries(primary.root(), path, in, withClaims, room));
       RpmLists lists = new RpmLists(entries, await(contents), filelists.path());
       if (changelogs.isPresent()) {
         await(changelogs.get());
@@ -95,8 +112,8 @@ final class RpmLists {
     }
   }
 
-  private static Map<String, RpmEntry> entries(String root, String path, InputStream in)
-      throws IOException {
+  private static Map<String, RpmEntry> entries(
+      String root, String path, InputStream in, boolean withClaims, long room) throws IOException {
     Map<String, RpmEntry> entries = new LinkedHashMap<>();
     AtomicLong kept = new AtomicLong();
     StrictXml.read(
@@ -105,16 +122,17 @@ final class RpmLists {
         "metadata",
         RpmEntry.GRAMMAR,
         element -> {
-          RpmEntry entry = new RpmEntry(root, path, element);
+          RpmEntry entry = new RpmEntry(root, path, element, withClaims);
           if (entries.put(entry.path(), entry) != null) {
             throw Repodata.malformed(path, "has %s twice".formatted(shown(entry.path())));
           }
-          requireRoom(path, entries.size(), kept.addAndGet(entry.keptBytes()));
+          requireRoom(path, kept.addAndGet(PACKAGE_BYTES + entry.keptBytes()), room);
         });
     return entries;
   }
 
-  private static Map<String, Octets> contents(String path, InputStream in) throws IOException {
+  private static Map<String, Octets> contents(String path, InputStream in, long room)
+      throws IOException {
     Map<String, Octets> contents = new HashMap<>();
     StrictXml.read(
         path,
@@ -128,7 +146,7 @@ final class RpmLists {
             throw Repodata.malformed(
                 path, "has two lists of files for " + shown(element.attribute("name")));
           }
-          requireRoom(path, contents.size(), 0);
+          requireRoom(path, (long) PACKAGE_BYTES * contents.size(), room);
         });
     return contents;
   }
@@ -143,11 +161,11 @@ final class RpmLists {
     return Repodata.hex(path, element.attribute("pkgid"));
   }
 
-  private static void requireRoom(String path, int packages, long bytes) {
-    if (packages > MOST_PACKAGES || bytes > MOST_KEPT_MIB << 20) {
+  private static void requireRoom(String path, long bytes, long room) {
+    if (bytes > room) {
       throw new IndexException(
-          "%s has more than %d packages or %d MiB of dependencies, which is too much to check: split the repository"
-              .formatted(shown(path), MOST_PACKAGES, MOST_KEPT_MIB));
+          "%s names more packages than fit into %d MiB of memory: give Java more, as with COUNTERSIGN_JAVA_OPTS=-Xmx2g"
+              .formatted(shown(path), Runtime.getRuntime().maxMemory() >> 20));
     }
   }
 

@@ -32,8 +32,8 @@ import org.apache.commons.io.input.ProxyReader;
  */
 final class StrictXml {
   // The limits of one child of the root, which is held in memory.
-  static final int MOST_CHARACTERS = 32 << 20;
-  static final int MOST_ELEMENTS = 500_000;
+  static final int MOST_CHARACTERS = 16 << 20;
+  static final int MOST_ELEMENTS = 250_000;
 
   /** What an element may have. A grammar gives one for each name that has more than text. */
   record Shape(Set<String> attributes, Set<String> once, Set<String> repeated) {

@@ -190,19 +190,17 @@ class ChecksumFormatTest {
   }
 
   @Test
-  void thePublishedListIsReadWithoutItsFiles() throws IOException {
-    byte[] list = bytes("{b2}  a.iso");
-    ChecksumFormat format = new ChecksumFormat();
+  void anEntryIsUnchangedInAnotherFormOfLine() {
+    assertThat(key("{256}  ./a.iso"))
+        .isEqualTo(key("SHA256 (a.iso) = {UPPER}"))
+        .isNotEqualTo(key("{wrong}  a.iso"));
+  }
+
+  private static IndexedFile.Key key(String list) {
     IndexFiles none =
         path -> {
-          throw new AssertionError(path);
+          throw new AssertionError("a list is read without its files");
         };
-    IndexFiles copies = new DirectoryFiles(own);
-    Index next = format.read("SUMS", list, copies);
-    IndexedFile.Key published =
-        format.readPublished("SUMS", list, none, next).files().getFirst().key();
-    assertThat(next.files().getFirst().key()).isEqualTo(published);
-    assertThat(format.read("SUMS", bytes("{512}  a.iso"), copies).files().getFirst().key())
-        .isNotEqualTo(published);
+    return new ChecksumFormat().read("SUMS", bytes(list), none).files().getFirst().key();
   }
 }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +31,7 @@ class RepomdFormatTest {
   private final SampleRepodata sample = new SampleRepodata();
   private final RepomdFormat format = new RepomdFormat();
   private SignedInside signedInside = SignedInside.NONE;
+  private Optional<PublishedRepository> published = Optional.empty();
 
   @TempDir Path own;
 
@@ -48,8 +50,7 @@ class RepomdFormatTest {
       Files.write(own.resolve(file.getKey()), file.getValue());
     }
     byte[] content = repomd.getBytes(UTF_8);
-    return new IndexCheck(own, CLOCK, Optional.empty(), signedInside)
-        .follow(REPOMD, content, content);
+    return new IndexCheck(own, CLOCK, published, signedInside).follow(REPOMD, content, content);
   }
 
   private static void refused(ThrowingCallable call, String... words) {
@@ -82,6 +83,29 @@ class RepomdFormatTest {
     assertThat(follow().compared()).isEqualTo(1);
     sample.replacing("primary", "rival", "other");
     refused(this::follow, "widget.rpm", "conflicts other");
+  }
+
+  @Test
+  void whatIsPublishedNeedsNoCopyUntilItChanges(@TempDir Path server) throws IOException {
+    published = Optional.of(sample.with("group", "groups").publish(server));
+    Files.delete(own.resolve("widget.rpm"));
+    assertThat(follow().unchanged()).isEqualTo(2);
+    sample.replacing("filelists", "data<", "other<").with("group", "other groups");
+    refused(this::follow, "widget.rpm is new or changed", "comps.xml is new or changed");
+  }
+
+  @Test
+  void showsADowngrade(@TempDir Path server) throws IOException {
+    published = Optional.of(new SampleRepodata().replacing("primary", "~rc1", "").publish(server));
+    assertThat(follow().changes().orElseThrow())
+        .containsExactly(
+            new PackageChange(
+                PackageChange.Kind.DOWNGRADED,
+                "widget",
+                "noarch",
+                "2:1.0-3",
+                "2:1.0~rc1-3",
+                List.of()));
   }
 
   @Test
@@ -304,9 +328,9 @@ class RepomdFormatTest {
     sample.replacing("other", "First", "&lt;".repeat(200_000));
     assertThat(follow().compared()).isEqualTo(1);
     sample.replacing("filelists", "<file>", "<file/>".repeat(StrictXml.MOST_ELEMENTS) + "$0");
-    refused(sample::read, "filelists.gz has an entry of more than 500000 elements");
+    refused(sample::read, "filelists.gz has an entry of more than 250000 elements");
     sample.with("primary", "<metadata packages='" + "1".repeat(StrictXml.MOST_CHARACTERS));
-    refused(sample::read, "primary.gz has an entry of more than 32 MiB");
+    refused(sample::read, "primary.gz has an entry of more than 16 MiB");
   }
 
   @Test

@@ -3,12 +3,14 @@ package io.countersign.admin.internal.index;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.openpgp.OpenPgpFormat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -102,6 +104,18 @@ final class SampleRepodata implements IndexFiles {
   public Optional<InputStream> open(String path) {
     return Optional.ofNullable(byType.get(path.replaceAll("^repodata/|\\.gz$", "")))
         .map(plain -> new ByteArrayInputStream(gzip(plain)));
+  }
+
+  /** Writes {@code repodata}, with a signature by the key that the result has. */
+  PublishedRepository publish(Path directory) throws IOException {
+    AptRepository server = new AptRepository(directory);
+    for (var file : files().entrySet()) {
+      server.write(file.getKey(), file.getValue());
+    }
+    String repomd = repomd();
+    server.write(REPOMD, repomd.getBytes(UTF_8));
+    server.write(REPOMD + ".asc", AptRepository.bytes(server.signed(new OpenPgpFormat(), repomd)));
+    return server.published();
   }
 
   Index read() throws IOException {
