@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AptIndex implements Index {
   /** What a file takes here and in the check, apart from its text. */
-  private static final int BYTES_PER_FILE = 560;
+  private static final long BYTES_PER_FILE = 560;
 
   /** The files of a list's entries, and the forms that it was read from. */
   private record Entries(List<ListedFile> forms, List<IndexedFile> files) {}
@@ -136,7 +136,7 @@ final class AptIndex implements Index {
     long size =
         BYTES_PER_FILE + file.path().length() + name.name().length() + name.version().length();
     for (String hex : file.digests().values()) {
-      size += 48 + hex.length();
+      size += 48L + hex.length();
     }
     return size;
   }
