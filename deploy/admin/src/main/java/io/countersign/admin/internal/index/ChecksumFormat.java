@@ -176,6 +176,9 @@ final class ChecksumFormat implements IndexFormat {
       }
       name = own.group("file");
     }
+    if (name.endsWith(" ")) {
+      throw refusal(list, "has a space after '%s'".formatted(shown(name.strip())));
+    }
     if (name.contains("\ufffd") || name.chars().anyMatch(c -> c < ' ' || c == '\\')) {
       throw new IndexException(
           "%s names %s, which is not UTF-8 or has a backslash or a control character: ask for another name"

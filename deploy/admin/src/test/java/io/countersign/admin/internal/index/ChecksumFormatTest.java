@@ -151,6 +151,7 @@ class ChecksumFormatTest {
           {256}  a.iso{n}{256}  b.iso | b.iso, and you have no copy
           {256}  a.iso{n}{wrong}  ./a.iso | two checksums for a.iso
           {256}  ../a.iso | ../a.iso leaves
+          {256}  a.iso {n} | a space after 'a.iso'
           {256}  /a.iso | /a.iso leaves
           \\{256}  a\\nb | a<U+000A>b
           {256} a.iso{n}{256}  a.iso | one space before some names
