@@ -29,23 +29,36 @@ import java.util.Set;
 final class BatchCopies {
   private static final int MOST_NAMED = 20;
 
+  /**
+   * @param bySlot the entries that match a copy
+   * @param indexes those of the copies that are indexes
+   */
+  record Confirmed(Map<Integer, CopyComparison> bySlot, List<FollowedIndex> indexes) {}
+
   private BatchCopies() {}
 
   /**
-   * Returns the matches by slot. Only an entry whose whole meaning is on the sheet may have no
-   * file.
+   * Returns the matches, with each index followed. Only an entry whose whole meaning is on the
+   * sheet may have no file.
    *
    * @param texts the signed texts that the approver has confirmed
    * @param whole true to count the wrong files first, and then name them all
    * @throws AdminException that names the files which are missing or differ
    */
-  static Map<Integer, CopyComparison> confirm(
-      Ring ring, Mandate batch, KeyFacts key, Path directory, Set<String> texts, boolean whole)
+  static Confirmed confirm(
+      Ring ring,
+      Mandate batch,
+      KeyFacts key,
+      Path directory,
+      Set<String> texts,
+      boolean whole,
+      IndexFollower follower)
       throws IOException {
-    CopyPairing copies = new CopyPairing(directory, texts);
+    CopyPairing copies = new CopyPairing(directory, texts, follower);
     copies.reserve(batch.entries());
     List<Batch.Entry> entries = ((Batch) batch.terms()).entries();
     Map<Integer, CopyComparison> confirmed = new HashMap<>();
+    Map<Integer, Path> matching = new LinkedHashMap<>();
     List<String> wrong = new ArrayList<>();
     List<String> unknown = new ArrayList<>();
     Map<String, String> unconfirmed = new LinkedHashMap<>();
@@ -58,13 +71,14 @@ final class BatchCopies {
         wrong.add(label(slot, entry) + ": " + objection.get());
       } else if (found != null && found.matches()) {
         confirmed.put(slot, found.result());
+        matching.put(slot, found.copy());
       } else if (found != null && found.result().verdict() == Verdict.DIFFERS) {
         wrong.add(
             "%s is not the document of %s%s"
                 .formatted(
                     SafeText.line(found.copy().toString()),
                     label(slot, entry),
-                    found.result().because()));
+                    found.result().because() + IndexFollower.hint(found.copy())));
       } else if (found != null && found.result().lacksOnlyText()) {
         unconfirmed.putIfAbsent(found.result().detail(), label(slot, entry));
       } else if (found != null) {
@@ -95,7 +109,14 @@ final class BatchCopies {
       unconfirmed.forEach((detail, first) -> lines.add(first + ": " + detail));
       throw DocumentCheck.unconfirmedText(some(lines, whole));
     }
-    return confirmed;
+    List<FollowedIndex> indexes = new ArrayList<>();
+    Path top = directory.toRealPath();
+    for (Map.Entry<Integer, Path> copy : matching.entrySet()) {
+      follower
+          .follow(batch.entries().get(copy.getKey()), key.publicKey(), top, copy.getValue())
+          .ifPresent(indexes::add);
+    }
+    return new Confirmed(confirmed, indexes);
   }
 
   private static String some(List<String> problems, boolean whole) {

@@ -4,6 +4,7 @@ import io.countersign.admin.internal.file.ReleasePaths;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.formats.KeyFacts;
+import io.countersign.client.internal.openpgp.ReleaseDates;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.deploy.review.internal.documents.CopyComparison;
 import io.countersign.deploy.review.internal.documents.CopyComparison.Verdict;
@@ -56,6 +57,7 @@ final class CopyPairing {
 
   private final CopyIndex index;
   private final Set<String> texts;
+  private final IndexFollower indexes;
   private final Map<List<String>, Map<String, List<Path>>> byDigest = new HashMap<>();
 
   /** The copies that no entry has matched yet, by {@link #pairingKey}. */
@@ -68,14 +70,15 @@ final class CopyPairing {
   private int failedSearches;
 
   CopyPairing(Path directory) throws IOException {
-    this(directory, Set.of());
+    this(directory, Set.of(), new IndexFollower(Optional.empty(), /* full= */ false));
   }
 
   /**
    * @param texts the signed texts that the approver has confirmed
    */
-  CopyPairing(Path directory, Set<String> texts) throws IOException {
+  CopyPairing(Path directory, Set<String> texts, IndexFollower indexes) throws IOException {
     this.texts = texts;
+    this.indexes = indexes;
     this.index = new CopyIndex(directory);
   }
 
@@ -109,12 +112,20 @@ final class CopyPairing {
             : NamedFile.nameOf(entry));
   }
 
-  /** Returns the comparison with the entry's copy; empty if there is none. Call once per entry. */
+  /**
+   * Returns the comparison with the entry's copy; empty if there is none. Call once per entry. A
+   * match holds only once the copy has been given to the {@link IndexFollower}.
+   */
   Optional<Compared> compare(SigningRequest entry, KeyFacts key, Optional<Octets> content)
       throws IOException {
     Optional<String> path = SignedPath.of(entry);
     if (path.isPresent()) {
-      return bestComparison(entry, key, content, index.at(path.get()).stream());
+      return bestComparison(
+          entry,
+          key,
+          content,
+          Stream.concat(
+              index.at(path.get()).stream(), indexes.requestersIndex(path.get()).stream()));
     }
     String name = name(entry);
     Set<Path> all = index.named(name);
@@ -190,7 +201,7 @@ final class CopyPairing {
       }
     }
     return index.unlinkedFiles().stream()
-        .filter(copy -> !named.contains(copy))
+        .filter(copy -> !named.contains(copy) && !indexes.accountsFor(copy))
         .map(index::path)
         .filter(path -> !("/" + path).contains("/."))
         .sorted()
@@ -225,7 +236,12 @@ final class CopyPairing {
     for (Iterator<Path> each = copies.iterator(); each.hasNext(); ) {
       Path copy = each.next();
       Compared compared =
-          new Compared(copy, CopyComparison.of(entry, key, content, copy, texts::contains));
+          new Compared(
+              copy,
+              ReleaseDates.asStated(
+                  entry,
+                  copy,
+                  dated -> CopyComparison.of(entry, key, content, dated, texts::contains)));
       if (compared.matches() && compared.result().warnings().isEmpty()) {
         return Optional.of(compared);
       }

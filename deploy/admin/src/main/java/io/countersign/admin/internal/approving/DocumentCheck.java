@@ -5,6 +5,7 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.admin.internal.file.InputFile;
 import io.countersign.client.internal.formats.KeyFacts;
+import io.countersign.client.internal.openpgp.ReleaseDates;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
@@ -46,6 +47,8 @@ public final class DocumentCheck {
   private final boolean full;
   private final boolean summarize;
   private Set<String> texts = Set.of();
+  private IndexFollower follower;
+  private List<FollowedIndex> indexes = List.of();
   private Optional<BatchSummary> batch = Optional.empty();
 
   /** Present once the own copy is known to be what the signed bytes were made from. */
@@ -71,6 +74,7 @@ public final class DocumentCheck {
     this.summarize = summarize;
     this.document = document;
     this.full = full;
+    this.follower = new IndexFollower(Optional.empty(), full);
   }
 
   /** Returns a check for an approver who confirms these texts, if they are signed beside a copy. */
@@ -78,7 +82,33 @@ public final class DocumentCheck {
     DocumentCheck check = new DocumentCheck(document, full, summarize);
     check.texts =
         signedTexts.stream().map(text -> text.replace('\t', ' ')).collect(Collectors.toSet());
+    check.follower = follower;
     return check;
+  }
+
+  /** Returns a check that compares indexes with those that are published at a URL or directory. */
+  public DocumentCheck since(Optional<String> published) {
+    DocumentCheck check = again();
+    check.follower = new IndexFollower(published, full);
+    return check;
+  }
+
+  /**
+   * Returns a check for the batches of a release, which knows the results of its previous round.
+   */
+  DocumentCheck forRelease(ReleaseBatches batches) throws IOException, InterruptedException {
+    DocumentCheck check = again();
+    check.follower = follower.after(PreviousRound.results(batches, directory()));
+    return check;
+  }
+
+  IndexFollower follower() {
+    return follower;
+  }
+
+  /** Returns the indexes among the copies that have matched. */
+  List<FollowedIndex> indexes() {
+    return indexes;
   }
 
   /** Returns a check of another request against the same copies. */
@@ -170,8 +200,11 @@ public final class DocumentCheck {
     if (content.isEmpty() && verified.enclosesDocument()) {
       content = Optional.of(person.content(verified));
     }
+    KeyFacts key = keyOf(person, asked);
+    Optional<Octets> signed = content;
     CopyComparison found =
-        CopyComparison.of(asked, keyOf(person, asked), content, file, texts::contains);
+        ReleaseDates.asStated(
+            asked, file, dated -> CopyComparison.of(asked, key, signed, dated, texts::contains));
     if (found.lacksOnlyText()) {
       throw unconfirmedText(document + ": " + found.detail());
     }
@@ -183,6 +216,7 @@ public final class DocumentCheck {
               + found.detail()
               + " of the request"
               + found.because()
+              + IndexFollower.hint(file)
               + ": nothing is signed");
     }
     if (found.verdict() == CopyComparison.Verdict.UNKNOWN) {
@@ -191,6 +225,10 @@ public final class DocumentCheck {
           "%s cannot be compared with the request: %s. %s"
               .formatted(document, found.detail(), otherWay(verified)));
     }
+    Path copy = file.toAbsolutePath().resolveSibling("").toRealPath().resolve(file.getFileName());
+    indexes =
+        follower.follow(asked, key.publicKey(), IndexFollower.repositoryOf(copy), copy).stream()
+            .toList();
     match = Optional.of(found);
     return content;
   }
@@ -306,16 +344,19 @@ public final class DocumentCheck {
     }
     if (content.isPresent() && Mandate.isMandate(request)) {
       Mandate mandate = mandate(asked, content.get());
-      confirmed =
-          copies
-              ? BatchCopies.confirm(
-                  person.ring(),
-                  mandate,
-                  keyOf(person, request),
-                  Path.of(document),
-                  texts,
-                  full || summarize)
-              : Map.of();
+      if (copies) {
+        BatchCopies.Confirmed found =
+            BatchCopies.confirm(
+                person.ring(),
+                mandate,
+                keyOf(person, request),
+                Path.of(document),
+                texts,
+                full || summarize,
+                follower);
+        confirmed = found.bySlot();
+        indexes = found.indexes();
+      }
       seen = seenInBatch(person.ring(), mandate, confirmed);
       if (summarize && RequestKind.of(request) == RequestKind.BATCH) {
         batch = Optional.of(BatchSummary.of(person.ring(), mandate, confirmed));

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Tells an approver which of their own files a release does not include. That every entry matches a
@@ -21,8 +22,9 @@ final class OmittedCopies {
   private OmittedCopies() {}
 
   /** Returns the rows to show; none if the approver named no directory, or nothing is omitted. */
-  static List<String> lines(ReleaseBatches batches, Optional<Path> directory)
+  static List<String> lines(ReleaseBatches batches, DocumentCheck copies)
       throws IOException, InterruptedException {
+    Optional<Path> directory = copies.directory();
     if (directory.isEmpty()) {
       return List.of();
     }
@@ -36,7 +38,8 @@ final class OmittedCopies {
       }
     }
     List<String> omitted =
-        new CopyPairing(directory.get()).omittedBy(entries).stream().map(SafeText::line).toList();
+        new CopyPairing(directory.get(), Set.of(), copies.follower())
+            .omittedBy(entries).stream().map(SafeText::line).toList();
     return omitted.isEmpty()
         ? List.of()
         : Review.rows(

@@ -41,7 +41,8 @@ final class PreviousRound {
   private static final int LONGEST_LIST_BYTES = 256 * 1024;
   private static final int LONGEST_NAME = 60;
 
-  private record Entry(SigningRequest request, KeyFacts key, Optional<Octets> content) {
+  /** A file that a batch asks to have signed. */
+  record Entry(SigningRequest request, KeyFacts key, Optional<Octets> content) {
     String name() {
       return NamedFile.nameOf(request);
     }
@@ -61,6 +62,24 @@ final class PreviousRound {
   private PreviousRound(CopyPairing copies, List<Entry> signed) {
     this.copies = copies;
     this.signed = signed;
+  }
+
+  /** Returns that round's results, if the approver has put them below their directory. */
+  static Optional<EarlierResults> results(ReleaseBatches batches, Optional<Path> directory)
+      throws IOException, InterruptedException {
+    String id = batches.release().after();
+    if (id.isEmpty()
+        || directory
+            .filter(own -> Files.isDirectory(own.resolve(EarlierResults.DIRECTORY)))
+            .isEmpty()) {
+      return Optional.empty();
+    }
+    Approver person = batches.parts().get(0).seat().again();
+    List<Entry> signed = new ArrayList<>();
+    for (Approver.VerifiedRequest batch : verified(person, id, batches.previous())) {
+      signed.addAll(entries(person, batch));
+    }
+    return Optional.of(new EarlierResults(person.ring(), directory.get().toRealPath(), signed));
   }
 
   /** Returns the lines for the sheet; none for a first round. */
@@ -97,6 +116,13 @@ final class PreviousRound {
     }
     if (directory.isEmpty()) {
       lines.add("          add --document DIR to check a checksum list against that round");
+      return List.copyOf(lines);
+    }
+    if (Files.isDirectory(directory.get().resolve(EarlierResults.DIRECTORY))) {
+      lines.add(
+          "          a file in %s counts only if it is that round's result for your copy"
+              .formatted(
+                  SafeText.line(directory.get().resolve(EarlierResults.DIRECTORY).toString())));
       return List.copyOf(lines);
     }
     PreviousRound round = new PreviousRound(new CopyPairing(directory.get()), signed);

@@ -18,7 +18,7 @@ public final class ReleaseApproval {
   private final ReleaseSheet sheet;
 
   /** Verifies each open batch that the person may approve, as {@link PreparedApproval#of} does. */
-  public ReleaseApproval(ReleaseBatches batches, DocumentCheck copies, Optional<String> digest)
+  public ReleaseApproval(ReleaseBatches batches, DocumentCheck named, Optional<String> digest)
       throws IOException, InterruptedException {
     for (ReleaseBatches.Part part : batches.parts()) {
       if (ReleaseDecision.hasFailed(part.view())) {
@@ -28,6 +28,7 @@ public final class ReleaseApproval {
                 .formatted(part.key(), Sheet.of(part.seat(), part.asked()).summary().progress()));
       }
     }
+    DocumentCheck copies = named.forRelease(batches);
     parts = batches.those(part -> part.isOwn() && !part.view().over());
     approvals =
         ReleaseBatches.checkEach(
@@ -37,7 +38,7 @@ public final class ReleaseApproval {
             batches.release(),
             approvals.stream().map(PreparedApproval::sheet).toList(),
             PreviousRound.lines(batches, copies.directory()),
-            OmittedCopies.lines(batches, copies.directory()));
+            OmittedCopies.lines(batches, copies));
   }
 
   public ReleaseSheet sheet() {

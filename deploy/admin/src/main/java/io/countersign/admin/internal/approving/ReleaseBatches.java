@@ -47,7 +47,8 @@ public record ReleaseBatches(ReleaseGroup release, List<Part> parts, List<Signed
   }
 
   /** Returns the sheet for reading, which needs no copies. */
-  public ReleaseSheet read(DocumentCheck copies) throws IOException, InterruptedException {
+  public ReleaseSheet read(DocumentCheck named) throws IOException, InterruptedException {
+    DocumentCheck copies = named.forRelease(this);
     List<Sheet> sheets =
         checkEach(
             parts,
@@ -62,7 +63,7 @@ public record ReleaseBatches(ReleaseGroup release, List<Part> parts, List<Signed
         release,
         sheets,
         PreviousRound.lines(this, copies.directory()),
-        OmittedCopies.lines(this, copies.directory()));
+        OmittedCopies.lines(this, copies));
   }
 
   /** A check of one batch. */

@@ -31,6 +31,7 @@ public record ReleaseSheet(
   public List<String> lines() {
     SignedRequest first = batches.get(0).asked().signed();
     List<String> lines = new ArrayList<>(release.headline().rows());
+    lines.addAll(FollowedIndex.rows(Sheet.indexes(batches)));
     warnings().forEach(warning -> lines.addAll(Review.warningRows(warning)));
     lines.addAll(RequesterLines.of(first));
     lines.addAll(RequestLinks.of(first).lines());
@@ -83,6 +84,7 @@ public record ReleaseSheet(
     List<String> lines = new ArrayList<>(release.headline().rows());
     batches.forEach(batch ->
         lines.addAll(new Headline("Key " + key(batch), batch.headline().sentence()).rows()));
+    lines.addAll(FollowedIndex.summaries(Sheet.indexes(batches)));
     lines.addAll(checkLines());
     batches.stream()
         .flatMap(batch -> batch.standing().refusalLines().stream())

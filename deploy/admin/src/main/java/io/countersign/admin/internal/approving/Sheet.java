@@ -38,6 +38,7 @@ import java.util.stream.Collectors;
  * @param follows by device, the verified approvers whom this person's approval follows
  * @param seen what an approval would state; absent until the document is checked
  * @param batch present if a batch was summarized
+ * @param indexes those among the copies, each followed to its files
  */
 public record Sheet(
     Ring ring,
@@ -48,7 +49,8 @@ public record Sheet(
     Optional<CopyComparison> match,
     Map<String, List<String>> follows,
     Optional<Seen> seen,
-    Optional<BatchSummary> batch) {
+    Optional<BatchSummary> batch,
+    List<FollowedIndex> indexes) {
   static final String CLAIMS = "The rest is the coordinator's claim:";
 
   public static Sheet of(Approver person, Approver.VerifiedRequest asked) {
@@ -61,12 +63,13 @@ public record Sheet(
         Optional.empty(),
         Map.of(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   public Sheet showing(Review content) {
     return new Sheet(
-        ring, agent, authority, asked, Optional.of(content), match, follows, seen, batch);
+        ring, agent, authority, asked, Optional.of(content), match, follows, seen, batch, indexes);
   }
 
   public Sheet comparedBy(DocumentCheck check) {
@@ -79,15 +82,17 @@ public record Sheet(
         check.match(),
         follows,
         Optional.of(check.seen()),
-        check.batch());
+        check.batch(),
+        check.indexes());
   }
 
   Sheet following(Map<String, List<String>> predecessors) {
-    return new Sheet(ring, agent, authority, asked, review, match, predecessors, seen, batch);
+    return new Sheet(
+        ring, agent, authority, asked, review, match, predecessors, seen, batch, indexes);
   }
 
   Sheet about(Approver.VerifiedRequest later) {
-    return new Sheet(ring, agent, authority, later, review, match, follows, seen, batch);
+    return new Sheet(ring, agent, authority, later, review, match, follows, seen, batch, indexes);
   }
 
   public RequestSummary summary() {
@@ -96,6 +101,7 @@ public record Sheet(
 
   public List<String> lines() {
     List<String> lines = new ArrayList<>(headline().rows());
+    lines.addAll(FollowedIndex.rows(indexes));
     warnings().forEach(warning -> lines.addAll(Review.warningRows(warning)));
     lines.addAll(RequesterLines.of(asked.signed()));
     lines.addAll(RequestLinks.of(asked.signed()).lines());
@@ -106,6 +112,10 @@ public record Sheet(
     lines.add(CLAIMS);
     lines.addAll(claimedLines());
     return lines;
+  }
+
+  static List<FollowedIndex> indexes(List<Sheet> batches) {
+    return batches.stream().flatMap(batch -> batch.indexes.stream()).toList();
   }
 
   /** Returns the short form, if this is a large batch that was summarized. */
@@ -201,6 +211,7 @@ public record Sheet(
    */
   public List<String> confirmation() {
     List<String> lines = new ArrayList<>(headline().rows());
+    lines.addAll(FollowedIndex.summaries(indexes));
     lines.addAll(checkLines());
     lines.addAll(standing().refusalLines());
     lines.add(approvingSentence());
@@ -309,6 +320,9 @@ public record Sheet(
         .ifPresent(file -> json.putPOJO("file", file).put("fileConfirmed", confirmed));
     authority.ifPresent(right -> json.put("for", agent).put("acting", right.acting().text()));
     seen.ifPresent(own -> json.put("seen", own.label()));
+    if (!indexes.isEmpty()) {
+      json.putPOJO("indexes", indexes.stream().distinct().map(FollowedIndex::json).toList());
+    }
     seenByOthers()
         .forEach((name, said) -> json.withObjectProperty("seenBy").put(name, said.label()));
     return json.putPOJO("headline", headline())

@@ -32,6 +32,7 @@ public record ShortSheet(Headline headline, List<Sheet> batches, List<String> re
   public List<String> lines() {
     SignedRequest first = batches.get(0).asked().signed();
     List<String> lines = new ArrayList<>(headline.rows());
+    lines.addAll(FollowedIndex.rows(Sheet.indexes(batches)));
     lines.add(verdict());
     batches.forEach(
         batch -> lines.add("key       " + batch.summary().key() + ": " + summary(batch).formats()));
@@ -65,6 +66,7 @@ public record ShortSheet(Headline headline, List<Sheet> batches, List<String> re
           .filter(batch -> !batch.headline().equals(headline) && !rowsToRead(batch).isEmpty())
           .map(batch -> new Headline("Key " + batch.summary().key(), batch.headline().sentence()))
           .forEach(batchHeadline -> lines.addAll(batchHeadline.rows()));
+      lines.addAll(FollowedIndex.summaries(Sheet.indexes(batches)));
       lines.add("The sheet is longer than a screen: read it from its top.");
     }
     lines.addAll(

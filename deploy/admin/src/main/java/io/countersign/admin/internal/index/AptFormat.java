@@ -31,6 +31,11 @@ final class AptFormat implements IndexFormat {
     return LISTED_FILE.matcher(text).region(0, length).find();
   }
 
+  /** Returns true if the first stanza has not ended, so that its hashes may still come. */
+  static boolean mayGoOn(byte[] start) {
+    return !STANZA_END.matcher(new String(start, ISO_8859_1).stripLeading()).find();
+  }
+
   @Override
   public Index read(String path, byte[] content, IndexFiles files) throws IOException {
     return AptIndex.read(AptRelease.parse(path, content), files);

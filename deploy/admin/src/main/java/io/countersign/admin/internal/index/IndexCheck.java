@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Follows an index to its files. Each must match the approver's copy, or have no copy and the same
@@ -72,6 +73,31 @@ public final class IndexCheck {
   }
 
   /**
+   * As the other overload. A field of any length may come before the hashes of a {@code Release}.
+   */
+  public static boolean isIndex(String path, Path file) throws IOException {
+    for (int limit = HEAD_BYTES; ; limit *= 4) {
+      byte[] start;
+      try (InputStream in = Files.newInputStream(file)) {
+        start = in.readNBytes(limit);
+      }
+      if (isIndex(path, start)) {
+        return true;
+      }
+      if (start.length < limit || limit >= MAX_BYTES || !AptFormat.mayGoOn(start)) {
+        return false;
+      }
+    }
+  }
+
+  /** Returns the {@code Date} of apt's {@code Release}; empty for any other index. */
+  public static Optional<Instant> dateOf(String path, byte[] content) {
+    return formatOf(path, content)
+        .filter(AptFormat.class::isInstance)
+        .flatMap(_ -> AptRelease.parse(path, content).date());
+  }
+
+  /**
    * Returns true if an index and the approver's own are equal, or differ only in their dates.
    * {@link #follow} judges those dates.
    *
@@ -85,7 +111,9 @@ public final class IndexCheck {
 
   private static Optional<IndexFormat> formatOf(String path, byte[] content) {
     byte[] head = content.length > HEAD_BYTES ? Arrays.copyOf(content, HEAD_BYTES) : content;
-    return FORMATS.stream().filter(format -> format.recognises(path, head)).findFirst();
+    return FORMATS.stream()
+        .filter(format -> format.recognises(path, format instanceof AptFormat ? content : head))
+        .findFirst();
   }
 
   /**
@@ -98,24 +126,42 @@ public final class IndexCheck {
    * @throws IOException if a copy or the published repository cannot be read
    */
   public IndexResult follow(String path, byte[] signed, byte[] own) throws IOException {
+    return follow(path, signed, own, copies, _ -> {});
+  }
+
+  /**
+   * As the other overload.
+   *
+   * @param indexes has the further indexes. Their hashes are signed, so they may be the requester's
+   * @param matched gets the path of each file that matches
+   */
+  public IndexResult follow(
+      String path, byte[] signed, byte[] own, IndexFiles indexes, Consumer<String> matched)
+      throws IOException {
     IndexFormat format =
         formatOf(path, signed)
             .orElseThrow(() -> new IndexException(shown(path) + " is not an index"));
-    return follow(format, IndexPaths.normal(path), signed, own);
+    return follow(format, IndexPaths.normal(path), signed, own, indexes, matched);
   }
 
-  private IndexResult follow(IndexFormat format, String path, byte[] signed, byte[] own)
+  private IndexResult follow(
+      IndexFormat format,
+      String path,
+      byte[] signed,
+      byte[] own,
+      IndexFiles indexes,
+      Consumer<String> matched)
       throws IOException {
     requireSize(path, signed);
     requireSize(path, own);
     if (!Arrays.equals(signed, own)) {
       requireSameButForDates(format, path, signed, own);
     }
-    Index index = format.read(path, signed, copies);
+    Index index = format.read(path, signed, indexes);
     requireCurrent(path, index);
     Optional<Index> published = published(format, path, index);
     published.ifPresent(earlier -> requireSuccessor(path, earlier, index));
-    return compare(path, index, published);
+    return compare(path, index, published, matched);
   }
 
   static void requireSize(String path, byte[] content) {
@@ -196,7 +242,8 @@ public final class IndexCheck {
     }
   }
 
-  private IndexResult compare(String path, Index index, Optional<Index> published)
+  private IndexResult compare(
+      String path, Index index, Optional<Index> published, Consumer<String> matched)
       throws IOException {
     Set<IndexedFile.Key> known = new HashSet<>();
     published.ifPresent(earlier -> earlier.files().forEach(file -> known.add(file.key())));
@@ -212,11 +259,17 @@ public final class IndexCheck {
         entries.forEach(entry -> Hashes.requireStrong(entry.path(), entry.digests().keySet()));
         String file = entries.getFirst().path();
         Optional<Path> copy = copies.find(file);
+        if (copy.isEmpty() && !entries.stream().allMatch(entry -> known.contains(entry.key()))) {
+          copy =
+              Optional.of(
+                  signedInside
+                      .withoutCopy(file)
+                      .orElseThrow(() -> noCopy(path, file, published.isPresent())));
+        }
         if (copy.isPresent()) {
           requireMatch(path, index, entries, copy.get());
+          matched.accept(file);
           compared++;
-        } else if (!entries.stream().allMatch(entry -> known.contains(entry.key()))) {
-          throw noCopy(path, file, published.isPresent());
         }
       } catch (IndexException e) {
         if (refused++ < MOST_NAMED) {

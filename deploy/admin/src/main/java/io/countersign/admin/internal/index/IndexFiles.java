@@ -31,8 +31,12 @@ public interface IndexFiles {
    * @param option names the place in a message
    */
   static IndexFiles at(String option, String place) {
-    return place.matches("(?is)https?://.*")
+    return isUrl(place)
         ? new WebFiles(WebAddress.parse(option, place))
         : new DirectoryFiles(Path.of(place));
+  }
+
+  static boolean isUrl(String place) {
+    return place.matches("(?is)https?://.*");
   }
 }

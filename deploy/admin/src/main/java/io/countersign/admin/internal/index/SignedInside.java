@@ -17,4 +17,12 @@ public interface SignedInside {
    * @param path the package's, from the approver's directory
    */
   Optional<Path> signedForm(String path, Path copy) throws IOException;
+
+  /**
+   * Returns a file that no approver can build and that is checked otherwise, such as a detached
+   * signature of one of their copies. It is asked only about a new file without a copy.
+   */
+  default Optional<Path> withoutCopy(String path) throws IOException {
+    return Optional.empty();
+  }
 }

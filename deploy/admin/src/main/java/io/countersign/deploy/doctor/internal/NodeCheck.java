@@ -146,7 +146,8 @@ final class NodeCheck {
                         .anyMatch(key -> Rebuilders.isRebuilder(policy, one.name(), key)));
     try {
       if (needed) {
-        parts.add(Diagnoses.good("builds", "it looks in " + RebuilderFile.builds(folder.path())));
+        parts.add(
+            Diagnoses.good("builds", "it looks in " + RebuilderFile.read(folder.path()).builds()));
       }
     } catch (IOException e) {
       parts.add(Diagnoses.wrong("builds", String.valueOf(e.getMessage())));

@@ -286,7 +286,7 @@ class BatchCopiesTest {
           .isEqualTo(omitted);
     }
     try {
-      return BatchCopies.confirm(
+      return OwnCopies.confirm(
                   MADE.ring(),
                   MAKE.of(Batch.PURPOSE, Batch.of(entries)),
                   KeyFacts.of(KEY, Instant.EPOCH),
@@ -309,7 +309,7 @@ class BatchCopiesTest {
   }
 
   private Map<Integer, CopyComparison> confirm(Mandate batch) throws IOException {
-    return BatchCopies.confirm(
+    return OwnCopies.confirm(
         MADE.ring(), batch, KeyFacts.of(KEY, Instant.EPOCH), folder, Set.of(), /* whole= */ false);
   }
 

@@ -17,6 +17,7 @@ import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.formats.Formats;
 import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.deploy.node.internal.rebuilder.BuildFolder;
+import io.countersign.deploy.node.internal.rebuilder.BuildIndexes;
 import io.countersign.deploy.node.internal.rebuilder.RebuilderFile;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.documents.CopyComparison;
@@ -122,11 +123,12 @@ class DishonestRequesterIT {
   void aRebuilderConfirmsOnlyWhatAnHonestClientSigns(@TempDir Path node) throws IOException {
     forAll(one -> {
       Files.writeString(
-          node.resolve(RebuilderFile.NAME), RebuilderFile.text(one.copy().resolveSibling("")));
+          node.resolve(RebuilderFile.NAME),
+          new RebuilderFile(one.copy().resolveSibling(""), Optional.empty()).text());
       List<Builds.Wanted> files =
           List.of(new Builds.Wanted(one.request(TestRing.MAIN), one.content()));
       boolean matches =
-          new BuildFolder(node)
+          new BuildFolder(node, BuildIndexes.installed())
                   .compare(
                       new Builds.Question(
                           "bot",
@@ -292,7 +294,7 @@ class DishonestRequesterIT {
 
   private static boolean passes(Attempt one, Path copies) throws IOException {
     try {
-      BatchCopies.confirm(
+      OwnCopies.confirm(
           MADE.ring(),
           MAKE.of(Batch.PURPOSE, Batch.of(List.of(one.entry()))),
           keyOf(one),

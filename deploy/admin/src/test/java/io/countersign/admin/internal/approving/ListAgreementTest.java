@@ -74,7 +74,7 @@ class ListAgreementTest {
         KeyFacts.of(MADE.ring().key(TestRing.MAIN).orElseThrow().verificationKey(), Instant.EPOCH);
     for (ListedFiles copies : List.of(asked, later)) {
       assertThat(
-              BatchCopies.confirm(
+              OwnCopies.confirm(
                   MADE.ring(), batch, key, copies.list().from(), Set.of(), /* whole= */ false))
           .hasSameSizeAs(meant);
     }

@@ -110,14 +110,14 @@ class MandateSheetTest {
     Mandate batch = MAKE.batch("a", "b");
     Files.writeString(folder.resolve("a"), "a");
     assertThatThrownBy(() ->
-            BatchCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
+            OwnCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
         .hasMessageContaining("entry 2, b, and");
     Files.writeString(folder.resolve("b"), "c");
     assertThatThrownBy(() ->
-            BatchCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
+            OwnCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
         .hasMessageContaining("is not the document of entry 2");
     Files.writeString(Files.createDirectory(folder.resolve("sub")).resolve("b"), "b");
-    assertThat(BatchCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
+    assertThat(OwnCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
         .containsOnlyKeys(0, 1);
   }
 
@@ -143,13 +143,13 @@ class MandateSheetTest {
     }
     Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(entries));
 
-    assertThat(BatchCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
+    assertThat(OwnCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
         .hasSize(4);
     assertThat(
             MandateReview.of(
                     MADE.ring(),
                     batch,
-                    BatchCopies.confirm(
+                    OwnCopies.confirm(
                         MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false),
                     false)
                 .body())
@@ -157,7 +157,7 @@ class MandateSheetTest {
         .hasSize(4);
     Files.writeString(file, "Release");
     assertThatThrownBy(() ->
-            BatchCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
+            OwnCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
         .hasMessageContaining("is not the document of entry 1");
   }
 
@@ -181,7 +181,7 @@ class MandateSheetTest {
     Files.writeString(folder.resolve("c"), "x");
 
     assertThatThrownBy(() ->
-            BatchCopies.confirm(
+            OwnCopies.confirm(
                 MADE.ring(),
                 MAKE.batch("a", "b", "c", "d"),
                 FACTS,
@@ -212,7 +212,7 @@ class MandateSheetTest {
             "    file, as stated: 9 bytes, format authenticode",
             "    SHA-256 " + "0".repeat(64));
     assertThatThrownBy(() ->
-            BatchCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
+            OwnCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
         .hasMessageContaining("has no such file");
   }
 
@@ -231,7 +231,7 @@ class MandateSheetTest {
               null);
       Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(List.of(entry)));
       assertThatThrownBy(() ->
-              BatchCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
+              OwnCopies.confirm(MADE.ring(), batch, FACTS, folder, Set.of(), /* whole= */ false))
           .hasMessageContaining("has no such file");
     }
   }

@@ -30,6 +30,7 @@ import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -202,7 +203,9 @@ abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
   @Override
   public Derived derive(Path file, Terms terms) throws IOException {
     Trailer trailer = stated(terms);
-    return new Derived(toBeSigned(file, trailer), parameters(trailer));
+    Map<String, String> parameters = new HashMap<>(parameters(trailer));
+    parameters.putAll(ReleaseDates.of(file, terms.parameters()));
+    return new Derived(toBeSigned(file, trailer), parameters);
   }
 
   Trailer stated(Terms terms) {
@@ -230,7 +233,9 @@ abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
 
   @Override
   public Prepared prepare(Path input, FormatOptions options) throws IOException {
-    return derive(input, options.terms(parameters(trailer(options)))).prepared();
+    Map<String, String> stated = new HashMap<>(parameters(trailer(options)));
+    stated.putAll(ReleaseDates.of(input));
+    return derive(input, options.terms(stated)).prepared();
   }
 
   String requestName(Path input, Trailer trailer) {

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 
 /**
  * The jars in {@code tools}, beside {@code lib}: the command line and the libraries that only it
- * needs. They have a class loader of their own, which a node never creates. So every process of an
- * installation has {@code lib} as its class path, and with it the same software hash and class
- * data.
+ * needs. They have a class loader of their own, which no node but a rebuilder creates. So every
+ * process of an installation has {@code lib} as its class path, and with it the same software hash
+ * and class data.
  */
 public final class Tools {
   private static final String COMMANDS = "io.countersign.deploy.cli.CommandEntry";
@@ -78,9 +78,18 @@ public final class Tools {
    * @throws IOException if it is not installed
    */
   public Commands commands() throws IOException {
+    return create(COMMANDS, Commands.class);
+  }
+
+  /**
+   * Creates an instance of a class of the tools, from the class path if that has it.
+   *
+   * @throws IOException if it is not installed
+   */
+  public <T> T create(String name, Class<T> type) throws IOException {
     try {
-      Constructor<? extends Commands> entry =
-          loader.loadClass(COMMANDS).asSubclass(Commands.class).getDeclaredConstructor();
+      Constructor<? extends T> entry =
+          loader.loadClass(name).asSubclass(type).getDeclaredConstructor();
       entry.setAccessible(true); // It is no public API.
       return entry.newInstance();
     } catch (ReflectiveOperationException e) {

@@ -1,11 +1,13 @@
 package io.countersign.admin.internal.approving.builds;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.approving.IndexFollower;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.hosts.MachineOffer;
 import io.countersign.admin.internal.hosts.RingHome;
 import io.countersign.admin.internal.hosts.SiteApprovers;
 import io.countersign.admin.internal.hosts.SiteMachines;
+import io.countersign.admin.internal.index.IndexFiles;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.local.PrivateFiles;
@@ -40,8 +42,11 @@ public record RebuilderSetup(RingHome here, String node) {
   /**
    * Configures the directory of builds. For a site's node, also writes and returns the offer of its
    * machines.
+   *
+   * @param published the URL or directory at which the builds are published
    */
-  public Optional<OutputFile> apply(Path builds) throws IOException, InterruptedException {
+  public Optional<OutputFile> apply(Path builds, Optional<String> published)
+      throws IOException, InterruptedException {
     RingHome.requireOwn(here.home());
     RingFolder.NodeFolder folder = here.node(node);
     NodeConfig config = NodeConfigReader.read(folder.config());
@@ -54,7 +59,10 @@ public record RebuilderSetup(RingHome here, String node) {
     Path directory = builds.toAbsolutePath().normalize();
     requireVisible(directory);
     requireVisible(RebuilderFile.usable(directory));
-    PrivateFiles.replace(folder.path().resolve(RebuilderFile.NAME), RebuilderFile.text(directory));
+    Optional<String> place = published.map(IndexFollower::checkedPlace);
+    place.filter(one -> !IndexFiles.isUrl(one)).map(Path::of).ifPresent(this::requireVisible);
+    PrivateFiles.replace(
+        folder.path().resolve(RebuilderFile.NAME), new RebuilderFile(directory, place).text());
 
     SiteApprovers approvers = new SiteApprovers(here);
     if (!approvers.is(node) || approvers.node().isEmpty()) {

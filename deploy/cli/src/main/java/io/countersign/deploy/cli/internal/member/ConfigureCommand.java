@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.member;
 
 import io.countersign.admin.internal.approving.builds.RebuilderSetup;
 import io.countersign.admin.internal.hosts.NodeEditor;
+import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -11,6 +12,7 @@ import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,11 +62,21 @@ public final class ConfigureCommand implements Callable<Integer> {
           "For an approvers' node: where this site's builder leaves its files. At a site, this also makes machines' cards, and writes SITE.rebuilder for 'key rebuilders'.")
   private @Nullable Path builds;
 
+  @Option(
+      names = "--published",
+      paramLabel = "URL",
+      description =
+          "With --builds: the URL or directory at which a build is published. The site then need not build the packages that an index leaves unchanged.")
+  private Optional<String> published = Optional.empty();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (builds == null && published.isPresent()) {
+      throw new CommandFailure(ExitCode.LOCAL, "--published goes with --builds: give both");
+    }
     if (builds != null) {
       new RebuilderSetup(options.parties(), name)
-          .apply(builds)
+          .apply(builds, published)
           .ifPresent(
               offer -> Console.say("Send the public file " + offer + " to an administrator."));
       if (card == null && Stream.of(Role.values()).noneMatch(settings.settings()::isFor)) {

@@ -10,6 +10,7 @@ import io.countersign.client.internal.formats.ForeignTrailer;
 import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.client.internal.formats.SignedText;
 import io.countersign.client.internal.formats.SubjectCheck;
+import io.countersign.client.internal.openpgp.ReleaseDates;
 import io.countersign.coordinator.internal.assessment.BuildDifference;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.FileSubject;
@@ -56,6 +57,12 @@ public final class BuildFolder {
   /** The published OpenPGP keys, which prove the fingerprints of imported keys. */
   private static final String CERTIFICATES = "openpgp-keys.asc";
 
+  /** Judges a file that gives a request's bytes, and may be an index. */
+  @FunctionalInterface
+  private interface Following {
+    Finding of(SigningRequest request, Path file) throws IOException;
+  }
+
   private record Compared(
       Octets request, int slot, KeyFacts key, Path file, Map<String, Object> stamp) {}
 
@@ -66,9 +73,11 @@ public final class BuildFolder {
   private final Map<Compared, Finding> known = new LinkedHashMap<>(16, 0.75f, true);
 
   private final Path node;
+  private final BuildIndexes indexes;
 
-  public BuildFolder(Path node) {
+  public BuildFolder(Path node, BuildIndexes indexes) {
     this.node = node;
+    this.indexes = indexes;
   }
 
   /**
@@ -80,7 +89,8 @@ public final class BuildFolder {
       List<String> names =
           question.files().stream().map(one -> NamedFile.nameOf(one.request())).toList();
       List<Path> closed = new ArrayList<>();
-      Path builds = RebuilderFile.builds(node);
+      RebuilderFile settings = RebuilderFile.read(node);
+      Path builds = settings.builds();
       KeyFacts key = keyOf(question, builds);
       Map<String, List<Path>> built = find(builds, Set.copyOf(names), closed);
       List<Map<Path, List<Path>>> placed = new ArrayList<>();
@@ -103,6 +113,12 @@ public final class BuildFolder {
                 question,
                 key,
                 closed,
+                (request, file) ->
+                    followed(
+                        question,
+                        new BuildIndexes.Match(
+                            request, key.publicKey(), file, SignedPath.of(request).map(_ -> top)),
+                        settings),
                 slot ->
                     SignedPath.of(question.files().get(slot).request()).isPresent()
                         ? placed.get(slot).getOrDefault(top, List.of())
@@ -120,11 +136,15 @@ public final class BuildFolder {
   }
 
   private Finding compareAll(
-      Builds.Question question, KeyFacts key, List<Path> closed, IntFunction<List<Path>> copies)
+      Builds.Question question,
+      KeyFacts key,
+      List<Path> closed,
+      Following following,
+      IntFunction<List<Path>> copies)
       throws IOException {
     List<String> missing = new ArrayList<>();
     for (int slot = 0; slot < question.files().size(); slot++) {
-      Finding found = best(question, key, slot, copies.apply(slot));
+      Finding found = best(question, key, slot, copies.apply(slot), following);
       if (found.state() == State.DIFFERS) {
         return found;
       }
@@ -182,7 +202,8 @@ public final class BuildFolder {
         : listed;
   }
 
-  private Finding best(Builds.Question question, KeyFacts signer, int slot, List<Path> files)
+  private Finding best(
+      Builds.Question question, KeyFacts signer, int slot, List<Path> files, Following following)
       throws IOException {
     Finding found = new Finding(State.MISSING, "");
     for (Path file : files) {
@@ -190,11 +211,18 @@ public final class BuildFolder {
           new Compared(question.request(), slot, signer, file, Files.readAttributes(file, STAMP));
       found = known.get(key);
       if (found == null) {
-        found = judge(question.files().get(slot), signer, file);
+        Builds.Wanted wanted = question.files().get(slot);
+        found =
+            ReleaseDates.asStated(
+                wanted.request(), file, dated -> judge(wanted, signer, file, dated));
         known.put(key, found);
         if (known.size() > MAX_KNOWN) {
           known.remove(known.keySet().iterator().next());
         }
+      }
+      // The result for an index depends on other files too, so it is not kept with this one's.
+      if (found.state() == State.MATCHES) {
+        found = following.of(question.files().get(slot).request(), file);
       }
       if (found.state() == State.MATCHES) {
         break;
@@ -203,10 +231,23 @@ public final class BuildFolder {
     return found;
   }
 
-  private static Finding judge(Builds.Wanted wanted, KeyFacts key, Path file) throws IOException {
+  private Finding followed(
+      Builds.Question question, BuildIndexes.Match match, RebuilderFile settings)
+      throws IOException {
+    return indexes
+        .objection(match, settings.published(), question.now())
+        .map(why -> differs(match.request(), why))
+        .orElse(MATCH);
+  }
+
+  /**
+   * @param dated the file, with the dates that the request states if it is apt's {@code Release}
+   */
+  private static Finding judge(Builds.Wanted wanted, KeyFacts key, Path file, Path dated)
+      throws IOException {
     SigningRequest request = wanted.request();
     FileSubject subject = request.subject();
-    long size = Files.size(file);
+    long size = Files.size(dated);
     if (subject == null) {
       if (request.matches(size, DocumentDigests.hash(request.algorithm().hashAlgorithm(), file))) {
         return ForeignTrailer.ends(file) ? unknown(file, ForeignTrailer.REASON) : MATCH;
@@ -232,7 +273,7 @@ public final class BuildFolder {
       return unknown(
           file, foreign.get() + "; an imported key needs " + CERTIFICATES + " among the builds");
     }
-    SubjectCheck check = SubjectCheck.ofCopy(request, key, wanted.content(), file);
+    SubjectCheck check = SubjectCheck.ofCopy(request, key, wanted.content(), dated);
     return switch (check.verdict()) {
       case CONFIRMED ->
           SignedText.of(check.choices(), wanted.content(), file)

@@ -9,25 +9,29 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The file beside an approvers' node's {@code node.conf} that names the directory of its builds.
+ *
+ * @param published the URL or directory at which those builds are published
  */
-public final class RebuilderFile {
+public record RebuilderFile(Path builds, Optional<String> published) {
   public static final String NAME = "rebuilder.conf";
 
-  private RebuilderFile() {}
-
-  public static String text(Path builds) {
-    return "version = 1\nbuilds = " + ConfigUtil.quoteString(builds.toString()) + "\n";
+  public String text() {
+    return "version = 1\nbuilds = "
+        + ConfigUtil.quoteString(builds.toString())
+        + "\n"
+        + published.map(place -> "published = " + ConfigUtil.quoteString(place) + "\n").orElse("");
   }
 
   /**
-   * Returns the directory of a node's builds.
+   * Reads a node's file.
    *
    * @throws IOException if the file or the directory cannot be used, with a sentence that says why
    */
-  public static Path builds(Path node) throws IOException {
+  public static RebuilderFile read(Path node) throws IOException {
     Path file = node.resolve(NAME);
     if (!Files.isRegularFile(file)) {
       throw new IOException(
@@ -38,14 +42,21 @@ public final class RebuilderFile {
     if (!problems.isEmpty()) {
       throw new IOException(String.join("; ", problems));
     }
-    if (settings.size() == 2
+    Optional<String> published =
+        settings.get("published") instanceof String place
+                && place.matches("(?i)(/|https?://)[^\\x00]*")
+            ? Optional.of(place)
+            : Optional.empty();
+    if (settings.size() == (published.isPresent() ? 3 : 2)
         && String.valueOf(settings.get("version")).equals("1")
         && settings.get("builds") instanceof String builds
         && builds.startsWith("/")
         && !builds.contains("\0")) {
-      return usable(Path.of(builds));
+      return new RebuilderFile(usable(Path.of(builds)), published);
     }
-    throw new IOException(NAME + " must have only 'version = 1' and 'builds', an absolute path");
+    throw new IOException(
+        NAME
+            + " must have only 'version = 1' and 'builds', an absolute path, and may have 'published', a URL or an absolute path");
   }
 
   /** Returns the real path of a directory that this user can read, and not everyone can write. */

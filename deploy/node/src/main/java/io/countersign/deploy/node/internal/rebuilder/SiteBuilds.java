@@ -38,8 +38,8 @@ public final class SiteBuilds implements Builds {
   /**
    * @param worker runs one task at a time
    */
-  SiteBuilds(Path node, Executor worker) {
-    this.folder = new BuildFolder(node);
+  SiteBuilds(Path node, BuildIndexes indexes, Executor worker) {
+    this.folder = new BuildFolder(node, indexes);
     this.worker = worker;
   }
 
@@ -47,6 +47,7 @@ public final class SiteBuilds implements Builds {
   public static SiteBuilds of(Path node) {
     return new SiteBuilds(
         node,
+        BuildIndexes.installed(),
         new ThreadPoolExecutor(
             0,
             1,

@@ -38,8 +38,9 @@ class SiteBuildsTest {
 
   @BeforeEach
   void configure() throws IOException {
-    Files.writeString(node.resolve(RebuilderFile.NAME), RebuilderFile.text(built));
-    builds = new SiteBuilds(node, tasks::add);
+    Files.writeString(
+        node.resolve(RebuilderFile.NAME), new RebuilderFile(built, Optional.empty()).text());
+    builds = new SiteBuilds(node, (_, _, _) -> Optional.empty(), tasks::add);
   }
 
   /** The content of each file is its name. */
