@@ -374,6 +374,9 @@ test('an enclosed entry that is only hashes comes first, and never passes among 
   await sees('Add your copies of SHA256SUMS');
   assert.equal(await canApprove(), false);
   await choose(['SHA256SUMS', SUMS.repeat(30)]);
+  await sees('These are indexes, which match only once every file that they name is checked: SHA256SUMS');
+  assert.equal(await canApprove(), false);
+  await choose(...['amd64.deb', 'arm64.deb'].map((end) => [`example-2.4.0-${end}`, end]));
   await sees('Your copies match 21 of 21');
   assert.ok(await canApprove());
 });

@@ -10,7 +10,7 @@ import { axe, decide, enrol, launch, newPerson, openRequest, signIn, signOut } f
 import { detector, stored, watchSecrets } from './secrets.js';
 import { approved, ask, at, finish, machines, on, saveAccount } from './team.js';
 
-const RELEASE = 'SHA256SUMS';
+const RELEASE = 'NOTES';
 const UNWANTED = 'install.sh';
 
 const say = (text) => console.log(`   ${Math.round(performance.now() / 1000)} s: ${text}`);
@@ -66,9 +66,8 @@ async function approveRecord(people) {
 }
 
 async function approveRelease(people) {
-  const digest = (name) => execFileSync('openssl', ['dgst', '-sha256', '-r'], { input: name }).toString().slice(0, 64);
   const packages = ['amd64.deb', 'arm64.deb', 'src.tar.gz'].map((end) => `example-2.4.0-${end}`);
-  writeFileSync(RELEASE, packages.map((name) => `${digest(name)}  ${name}\n`).join(''));
+  writeFileSync(RELEASE, `Release 2.4 consists of:\n${packages.join('\n')}\n`);
   await ask('sign', RELEASE);
   for (const person of people) {
     await openRequest(person, RELEASE, () => person === people[0] && look(person, 'inbox'));

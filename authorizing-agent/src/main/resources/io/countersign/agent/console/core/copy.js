@@ -9,6 +9,7 @@ import { hashFile, isDocument } from './digest.js';
 import { CheckFailed, ifWellFormed } from './errors.js';
 import { bytesOf, sshStrings } from './fields.js';
 import { FORMATS } from './formats.js';
+import { followList, isIndex, unfollowed } from './indexes.js';
 import { SIGNATURE_FILE_START } from './jar.js';
 import { headerIn, headerOf } from './jose.js';
 import { readJson } from './json.js';
@@ -24,11 +25,13 @@ import { FILE_PURPOSES, isDirectory, isKeySignature, parseName, statedFile } fro
  *   a verified request or batch entry, with its key in base64 and that key's OpenPGP fingerprints, or null if they are not to be checked;
  *   `onlyRaw` is true if the key is limited to raw formats
  * @typedef {{verdict: 'matches', format: string, parameters: Record<string, string>, confirmed?: boolean}
- *   | {verdict: 'differs', why?: string, rebuilt?: boolean} | {verdict: 'unknown', why: string, text?: string}} Finding
+ *   | {verdict: 'differs', why?: string, rebuilt?: boolean} | {verdict: 'unknown', why: string, text?: string, index?: boolean}} Finding
  *   `confirmed` is true if the request has a subject, and all of it but the name and directory holds for the file;
  *   `rebuilt` is true if the file gives the signed bytes, but only with a value that is refused;
  *   `text` is the requester's own, if the file would match once the approver confirms that
- * @typedef {Watch & {texts?: Set<string>}} Comparing with the signed texts that the approver has confirmed
+ *   `index` is true if the file stands for others that were not all checked
+ * @typedef {Watch & {texts?: Set<string>, beside?: (file: File, path: string) => File | undefined}} Comparing
+ *   with the signed texts that the approver has confirmed; `beside` finds a copy by its path from the directory of another
  */
 
 const LARGEST_ENCLOSED = 1 << 20;
@@ -213,6 +216,13 @@ function signedText(name, { content }, { part, description }) {
 /** @param {File} file of any size @param {Wanted} wanted @param {Comparing} [comparing] @returns {Promise<Finding>} */
 export async function compareCopy(file, wanted, comparing = {}) {
   const found = await compareSigned(file, wanted, comparing);
+  // The terminal may match a Release of another date.
+  const mayMatch = found.verdict === 'matches' || (found.verdict === 'differs' && statedFile(wanted)?.parameters.date !== undefined);
+  if (mayMatch && FILE_PURPOSES.includes(wanted.purpose) && await isIndex(file)) {
+    const { beside } = comparing;
+    const objection = beside && found.verdict === 'matches' ? await followList(file, (path) => beside(file, path), comparing) : unfollowed();
+    if (objection) return objection;
+  }
   const own = found.verdict === 'matches' && signedText(file.name, wanted, found.parameters);
   if (!own || comparing.texts?.has(own.text)) return found;
   return { verdict: 'unknown', why: `it is the signed file, but no copy confirms the ${own.label}`, text: own.text };

@@ -6,6 +6,7 @@ import { base64url, equal, fromBase64, fromHex, fromLatin1, latin1, utf8 } from 
 import { cmsAttributes } from './cms.js';
 import { hashFile, hashOf, hashPieces, isDocument, piecesOf } from './digest.js';
 import { bytesOf, requireIntact } from './fields.js';
+import { releaseDates } from './indexes.js';
 import { signatureFileOf } from './jar.js';
 import { headerIn, headerOf, isChainOf } from './jose.js';
 import { clearText, trailerOf } from './openpgp.js';
@@ -56,13 +57,14 @@ export const openPgp = (clear) => async (file, { alg, fingerprints }, stated, wa
     yield trailerOf(parameters, alg, clear);
   }
   const hashed = await hashPieces(input(), hashOf(alg));
+  const dates = 'date' in stated || 'valid-until' in stated ? await releaseDates(file) : {};
   function check() {
     if (!fingerprints) return;
     requireUsable(fingerprints.length, 'the key’s OpenPGP fingerprint could not be fetched, so reload the page');
     requireIntact(fingerprints.includes(parameters.fingerprint), 'the signed bytes hold an OpenPGP fingerprint that is not the key’s');
   }
   // An Ed25519 key signs the hash as its message.
-  return { signed: alg === 'Ed25519' ? new Blob([fromHex(hashed.digest)]) : hashed, parameters, check };
+  return { signed: alg === 'Ed25519' ? new Blob([fromHex(hashed.digest)]) : hashed, parameters: { ...parameters, ...dates }, check };
 };
 
 /** @type {Format} */

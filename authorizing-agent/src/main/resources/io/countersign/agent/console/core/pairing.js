@@ -17,6 +17,12 @@ const hashes = new WeakMap();
 /** @param {Copy} copy */
 const placeOf = (copy) => printable(copy.path ?? copy.name).normalize();
 
+/** Returns a function that finds a copy by its path from the directory of another. @param {Copy[]} copies */
+export function neighbours(copies) {
+  const byPath = new Map(copies.map((copy) => [placeOf(copy), copy]));
+  return (/** @type {Copy} */ other, /** @type {string} */ path) => byPath.get(placeOf(other).replace(/[^/]*$/, '') + path.normalize());
+}
+
 /** @param {Wanted} entry */
 export const hasSignedPath = (entry) => statedFile(entry)?.parameters.directory !== undefined;
 
@@ -96,7 +102,7 @@ async function bestOf(entry, copies, watch) {
  * Compares one batch. Returns a pair for each entry that has a copy, and the paths of the copies that a name does not tell apart.
  * @param {Wanted[]} entries @param {ReturnType<typeof copyIndex>} copiesOf @param {import('./copy.js').Comparing} [comparing]
  */
-export async function pairCopies(entries, copiesOf, { signal, onProgress, texts } = {}) {
+export async function pairCopies(entries, copiesOf, { signal, onProgress, texts, beside } = {}) {
   /** @type {(Pair | undefined)[]} */
   const pairs = [];
   /** @type {Set<Copy>} */
@@ -104,7 +110,7 @@ export async function pairCopies(entries, copiesOf, { signal, onProgress, texts 
   /** The copies that are taken, by kind of signature. @type {Map<string, Set<Copy>>} */
   const taken = new Map();
   for (const [slot, entry] of entries.entries()) {
-    const watch = { signal, texts, onProgress: (/** @type {number} */ part) => onProgress?.((slot + part) / entries.length) };
+    const watch = { signal, texts, beside, onProgress: (/** @type {number} */ part) => onProgress?.((slot + part) / entries.length) };
     const named = copiesOf(entry);
     if (named.length > 1) {
       for (const copy of named) if (!hashes.has(copy)) hashes.set(copy, await hashFile(copy, 'SHA-256', watch));
@@ -121,7 +127,7 @@ export async function pairCopies(entries, copiesOf, { signal, onProgress, texts 
   for (const [slot, entry] of entries.entries()) {
     const [named, used] = [copiesOf(entry), taken.get(kindOf(entry))];
     if (pairs[slot]?.finding.verdict === 'matches' || !used || named.some((copy) => !used.has(copy))) continue;
-    const pair = pairs[slot] = await bestOf(entry, named, { signal, texts });
+    const pair = pairs[slot] = await bestOf(entry, named, { signal, texts, beside });
     if (pair?.copy && pair.finding.verdict === 'matches') ambiguous.add(pair.copy);
   }
   return { pairs, ambiguous: [...ambiguous].map(placeOf) };

@@ -2,7 +2,7 @@
 // documents, its entries. Those that need attention are all listed, and the rest is folded.
 import { isComparable, mayBeHash } from '../core/batch-rule.js';
 import { FORMATS } from '../core/formats.js';
-import { copyIndex, grouped, hasSignedPath, omittedCopies, pairCopies, withChoice } from '../core/pairing.js';
+import { copyIndex, grouped, hasSignedPath, neighbours, omittedCopies, pairCopies, withChoice } from '../core/pairing.js';
 import { seenOf, weakest } from '../core/seen.js';
 import { FILE_PURPOSES, fileOf, pathOf, statedFile } from '../core/subject.js';
 import { fill, h, safeText } from '../ui/dom.js';
@@ -47,7 +47,8 @@ function resultOf(id, rows, omitted) {
   const [same, other, unknown, without] = ['matches', 'differs', 'unknown', undefined].map((verdict) => rows.filter(({ finding }) => finding?.verdict === verdict));
   if (other.length) return { match: 'differs', message: notice('bad', 'Not all copies match', 'These differ: ', names(other)) };
   const textOf = (/** @type {Row} */ { finding }) => (finding?.verdict === 'unknown' ? finding.text : undefined);
-  const open = unknown.filter((row) => textOf(row) === undefined);
+  const indexes = unknown.filter(({ finding }) => finding?.verdict === 'unknown' && finding.index);
+  const open = unknown.filter((row) => textOf(row) === undefined && !indexes.includes(row));
   const noFiles = new Set(rows.filter(({ entry, forFiles, finding }) => !isComparable(entry, forFiles, finding?.verdict === 'matches' ? finding.format : undefined)));
   const hashes = same.filter(({ entry, finding }) => finding?.verdict === 'matches' && mayBeHash(entry, finding));
   const missing = without.filter((row) => !noFiles.has(row));
@@ -62,7 +63,9 @@ function resultOf(id, rows, omitted) {
       noFiles.size > 0 && h('div', {}, 'These are not files, so no comparison approves them: ', names([...noFiles])),
       hashes.length > 0 && h('div', {}, 'These are signed raw and have the length of a hash, so a signature could stand for other content: ', names(hashes),
         '. Ask the requester to use a format, or to send them one by one.'),
-      open.length > 0 && [h('div', {}, 'These cannot be compared: ', names(open), '. Ask the requester to send them one by one.'), inTerminal(id, 'DIR')]),
+      indexes.length > 0 && h('div', {}, 'These are indexes, which match only once every file that they name is checked: ', names(indexes), '.'),
+      open.length > 0 && h('div', {}, 'These cannot be compared: ', names(open), '. Ask the requester to send them one by one.'),
+      indexes.length + open.length > 0 && inTerminal(id, 'DIR')),
   };
 }
 
@@ -132,10 +135,10 @@ export function batchList(id, batches, onShown) {
   async function compare(files, { signal, onProgress, texts }) {
     compared = false;
     const all = withChoice(copies, files);
-    const copiesOf = copyIndex(all);
+    const [copiesOf, beside] = [copyIndex(all), neighbours(all)];
     const found = [];
     for (const [at, { entries }] of batches.entries()) {
-      found.push(await pairCopies(entries, copiesOf, { signal, texts, onProgress: (part) => onProgress?.(Math.floor(100 * (at + part) / batches.length) / 100) }));
+      found.push(await pairCopies(entries, copiesOf, { signal, texts, beside, onProgress: (part) => onProgress?.(Math.floor(100 * (at + part) / batches.length) / 100) }));
     }
     signal?.throwIfAborted();
     record(all, found);

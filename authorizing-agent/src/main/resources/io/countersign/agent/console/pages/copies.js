@@ -147,7 +147,7 @@ export function oneCopy(id, wanted, found) {
     }
     if (finding.verdict === 'unknown') {
       const verdict = notice('info', 'This file cannot be compared', name, ` is neither confirmed nor ruled out: ${finding.why}. ${wayOn(wanted)}`);
-      return { match: 'none', message: h('div', { class: 'stack' }, verdict, (wanted.subject || (wanted.form === 'digest' && wanted.size >= 0)) && inTerminal(id, 'FILE')) };
+      return { match: 'none', message: h('div', { class: 'stack' }, verdict, (finding.index || wanted.subject || (wanted.form === 'digest' && wanted.size >= 0)) && inTerminal(id, 'FILE')) };
     }
     const { format, parameters, confirmed } = finding;
     if (format === 'raw') await found(file);
