@@ -221,8 +221,12 @@ final class CopyPairing {
   /**
    * Returns advice if the only file of a missing entry's name is at another path, or else nothing.
    */
-  String hint(SigningRequest entry) {
+  String hint(SigningRequest entry) throws IOException {
     Set<Path> sameName = index.named(NamedFile.nameOf(entry));
+    if (sameName.size() == 1 && !indexes.mayBeCopy(sameName.iterator().next())) {
+      return " (your directory '%s' is for the requester's results, so nothing in it is a copy)"
+          .formatted(EarlierResults.DIRECTORY);
+    }
     return sameName.size() == 1
         ? " (only " + SafeText.line(index.path(sameName.iterator().next())) + ")"
         : "";
@@ -235,6 +239,9 @@ final class CopyPairing {
     Map<Verdict, Compared> found = new EnumMap<>(Verdict.class);
     for (Iterator<Path> each = copies.iterator(); each.hasNext(); ) {
       Path copy = each.next();
+      if (!indexes.mayBeCopy(copy)) {
+        continue;
+      }
       Compared compared =
           new Compared(
               copy,

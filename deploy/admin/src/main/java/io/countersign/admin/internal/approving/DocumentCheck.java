@@ -48,6 +48,7 @@ public final class DocumentCheck {
   private final boolean summarize;
   private Set<String> texts = Set.of();
   private IndexFollower follower;
+  private boolean inRelease;
   private List<FollowedIndex> indexes = List.of();
   private Optional<BatchSummary> batch = Optional.empty();
 
@@ -83,6 +84,7 @@ public final class DocumentCheck {
     check.texts =
         signedTexts.stream().map(text -> text.replace('\t', ' ')).collect(Collectors.toSet());
     check.follower = follower;
+    check.inRelease = inRelease;
     return check;
   }
 
@@ -98,7 +100,13 @@ public final class DocumentCheck {
    */
   DocumentCheck forRelease(ReleaseBatches batches) throws IOException, InterruptedException {
     DocumentCheck check = again();
-    check.follower = follower.after(PreviousRound.results(batches, directory()));
+    Optional<Path> directory = directory();
+    check.follower =
+        follower.with(
+            directory.filter(EarlierResults::areIn).isPresent()
+                ? EarlierResults.in(directory.get(), PreviousRound.entries(batches))
+                : Optional.empty());
+    check.inRelease = true;
     return check;
   }
 
@@ -353,7 +361,9 @@ public final class DocumentCheck {
                 Path.of(document),
                 texts,
                 full || summarize,
-                follower);
+                inRelease
+                    ? follower
+                    : follower.with(EarlierResults.in(Path.of(document), List.of())));
         confirmed = found.bySlot();
         indexes = found.indexes();
       }

@@ -11,7 +11,6 @@ import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.formats.Formats;
 import io.countersign.client.internal.formats.RebuiltResult;
 import io.countersign.protocol.evidence.FileSubject;
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.subject.SignedPath;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -36,7 +35,8 @@ import org.bouncycastle.util.BigIntegers;
  * The requester's results of a release's previous round, which an approver puts into {@code signed}
  * below their own build. An index has the hashes of these files, and no approver can build them. So
  * one counts if it is exactly what that round makes of the approver's copy, as {@code verify
- * --list} requires. Not thread-safe.
+ * --list} requires. The requester decides whether a request names a previous round, so that
+ * directory never holds copies. Not thread-safe.
  */
 final class EarlierResults {
   static final String DIRECTORY = "signed";
@@ -50,7 +50,6 @@ final class EarlierResults {
 
   private static final int LONGEST_RAW_BYTES = 2048;
 
-  private final Ring ring;
   private final Path top;
   private final List<PreviousRound.Entry> entries;
   private final ReleasePaths tree = new ReleasePaths();
@@ -59,10 +58,22 @@ final class EarlierResults {
   /**
    * @param top the real path of the approver's directory
    */
-  EarlierResults(Ring ring, Path top, List<PreviousRound.Entry> entries) {
-    this.ring = ring;
+  EarlierResults(Path top, List<PreviousRound.Entry> entries) {
+
     this.top = top;
     this.entries = entries.stream().filter(entry -> entry.request().subject() != null).toList();
+  }
+
+  /** Returns the results below an approver's directory, if it has any. */
+  static Optional<EarlierResults> in(Path directory, List<PreviousRound.Entry> entries)
+      throws IOException {
+    return areIn(directory)
+        ? Optional.of(new EarlierResults(directory.toRealPath(), entries))
+        : Optional.empty();
+  }
+
+  static boolean areIn(Path directory) {
+    return Files.isDirectory(directory.resolve(DIRECTORY));
   }
 
   Path directory() {
@@ -118,7 +129,7 @@ final class EarlierResults {
 
   private boolean isResult(PreviousRound.Entry entry, Path input, Path result) throws IOException {
     SigningRequest request = entry.request();
-    SigningKey key = SigningKey.of(ring, ring.key(request.key()).orElseThrow());
+    SigningKey key = entry.signer();
     Optional<SignatureFormat> format = Formats.named(subject(entry).format());
     if (format.isEmpty()) {
       return Files.size(result) <= LONGEST_RAW_BYTES

@@ -81,7 +81,7 @@ public record FollowedIndex(String path, IndexResult result, boolean sought, boo
     String compared =
         Plural.count(result.compared(), "file matches", "files match") + " your copies";
     if (result.changes().isEmpty()) {
-      return compared + (sought ? "" : "; --published shows what changes");
+      return compared;
     }
     return "%s, %s unchanged since the published index%s"
         .formatted(

@@ -9,6 +9,7 @@ import io.countersign.admin.internal.index.IndexResult;
 import io.countersign.admin.internal.index.PublishedRepository;
 import io.countersign.admin.internal.index.SignedInside;
 import io.countersign.client.internal.openpgp.ReleaseDates;
+import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -22,6 +23,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -43,6 +45,9 @@ public final class IndexFollower {
 
   /** The further indexes, and the copies, that were checked against an index. */
   private final Set<Path> reached = new HashSet<>();
+
+  /** The requester's {@code repomd.xml} files that were followed for a list of checksums. */
+  private final Set<Path> tried = new HashSet<>();
 
   /**
    * @param published the URL or directory at which the approver's directory is published
@@ -77,9 +82,18 @@ public final class IndexFollower {
     return Path.of(place).toAbsolutePath().normalize().toString();
   }
 
-  /** Returns a new follower for one release, which may follow an earlier round. */
-  IndexFollower after(Optional<EarlierResults> round) {
-    return new IndexFollower(published, full, round);
+  /** Returns a new follower for a directory that may hold the requester's files. */
+  IndexFollower with(Optional<EarlierResults> results) {
+    return new IndexFollower(published, full, results);
+  }
+
+  /** Returns false for a requester's file, unless it is an index, which stands only for others. */
+  boolean mayBeCopy(Path file) throws IOException {
+    return !isRequesters(file) || isIndex(file);
+  }
+
+  private boolean isRequesters(Path file) {
+    return earlier.filter(results -> file.startsWith(results.directory())).isPresent();
   }
 
   /** Returns the requester's index at a signed path, which may stand in for the approver's own. */
@@ -90,8 +104,7 @@ public final class IndexFollower {
 
   /** Returns true if a file was checked as a part of an index, or is the requester's. */
   boolean accountsFor(Path file) {
-    return reached.contains(file)
-        || earlier.filter(round -> file.startsWith(round.directory())).isPresent();
+    return reached.contains(file) || isRequesters(file);
   }
 
   /** Returns advice on a copy that differs, after a space, or nothing. */
@@ -105,7 +118,10 @@ public final class IndexFollower {
     return IndexCheck.isIndex(withSlashes(file), file);
   }
 
-  /** Returns true if a copy that gives a request's bytes is an index, or has other dates. */
+  /**
+   * Returns true if a copy that gives a request's bytes is an index. One with other dates always
+   * counts as such, so that they are judged.
+   */
   public static boolean mustFollow(SigningRequest request, Path copy) throws IOException {
     return RequestKind.of(request).signsFiles()
         && (isIndex(copy) || !ReleaseDates.asStated(request, copy, copy::equals));
@@ -160,6 +176,7 @@ public final class IndexFollower {
     if (index == null) {
       Path root = earlier.map(EarlierResults::directory).filter(copy::startsWith).orElse(top);
       String path = withSlashes(root.relativize(copy));
+      Set<Path> checked = new HashSet<>(Set.of(copy));
       IndexResult result =
           new IndexCheck(
                   top,
@@ -168,11 +185,28 @@ public final class IndexFollower {
                       new PublishedRepository(IndexFiles.at("--published", place), List.of(key))),
                   requesters(key, top))
               .follow(
-                  path, signed, read(copy), noting(root), file -> reached.add(top.resolve(file)));
+                  path,
+                  signed,
+                  read(copy),
+                  noting(root, checked),
+                  file -> checked.add(ownCopy(top, file)));
+      // Only now, so that no part of this index can vouch for itself.
+      reached.addAll(checked);
       index = new FollowedIndex(path, result, published.isPresent(), full);
       followed.put(asked, index);
     }
     return index;
+  }
+
+  private Path ownCopy(Path top, String path) {
+    if (earlier.isPresent()
+        && path.toLowerCase(Locale.ROOT).startsWith(EarlierResults.DIRECTORY + "/")) {
+      throw new IndexException(
+          SafeText.line(path)
+              + " is the requester's file, and not your copy: ask for an index whose paths start below "
+              + EarlierResults.DIRECTORY);
+    }
+    return top.resolve(path);
   }
 
   private SignedInside requesters(PublicKey key, Path top) {
@@ -202,23 +236,23 @@ public final class IndexFollower {
       return file;
     }
     Path repomd = file.get().resolveSibling("repomd.xml");
-    if (repomd.endsWith(REPOMD)
-        && Files.isRegularFile(repomd)
-        && isIndex(repomd)
-        && reached.add(repomd)) {
+    if (!repomd.endsWith(REPOMD) || !Files.isRegularFile(repomd)) {
+      return Optional.empty();
+    }
+    if (tried.add(repomd)) {
       var _ = follow(key, top, repomd, read(repomd));
     }
     return file.filter(reached::contains);
   }
 
   /** Returns the files below a directory, and notes those that are read. */
-  private IndexFiles noting(Path root) {
+  private static IndexFiles noting(Path root, Set<Path> read) {
     IndexFiles files = IndexFiles.at("--document", root.toString());
     return new IndexFiles() {
       @Override
       public Optional<InputStream> open(String path) throws IOException {
         Optional<InputStream> found = files.open(path);
-        found.ifPresent(_ -> reached.add(root.resolve(path).normalize()));
+        found.ifPresent(_ -> read.add(root.resolve(path).normalize()));
         return found;
       }
 

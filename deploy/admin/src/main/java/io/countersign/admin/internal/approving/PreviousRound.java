@@ -2,6 +2,7 @@ package io.countersign.admin.internal.approving;
 
 import io.countersign.admin.internal.file.ReleasePaths;
 import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.review.internal.Review;
@@ -42,7 +43,7 @@ final class PreviousRound {
   private static final int LONGEST_NAME = 60;
 
   /** A file that a batch asks to have signed. */
-  record Entry(SigningRequest request, KeyFacts key, Optional<Octets> content) {
+  record Entry(SigningRequest request, SigningKey signer, KeyFacts key, Optional<Octets> content) {
     String name() {
       return NamedFile.nameOf(request);
     }
@@ -64,22 +65,17 @@ final class PreviousRound {
     this.signed = signed;
   }
 
-  /** Returns that round's results, if the approver has put them below their directory. */
-  static Optional<EarlierResults> results(ReleaseBatches batches, Optional<Path> directory)
-      throws IOException, InterruptedException {
+  /** Returns the entries of that round that the person can verify; none for a first round. */
+  static List<Entry> entries(ReleaseBatches batches) throws InterruptedException {
     String id = batches.release().after();
-    if (id.isEmpty()
-        || directory
-            .filter(own -> Files.isDirectory(own.resolve(EarlierResults.DIRECTORY)))
-            .isEmpty()) {
-      return Optional.empty();
-    }
-    Approver person = batches.parts().get(0).seat().again();
     List<Entry> signed = new ArrayList<>();
-    for (Approver.VerifiedRequest batch : verified(person, id, batches.previous())) {
-      signed.addAll(entries(person, batch));
+    if (!id.isEmpty()) {
+      Approver person = batches.parts().get(0).seat().again();
+      for (Approver.VerifiedRequest batch : verified(person, id, batches.previous())) {
+        signed.addAll(entries(person, batch));
+      }
     }
-    return Optional.of(new EarlierResults(person.ring(), directory.get().toRealPath(), signed));
+    return signed;
   }
 
   /** Returns the lines for the sheet; none for a first round. */
@@ -118,7 +114,7 @@ final class PreviousRound {
       lines.add("          add --document DIR to check a checksum list against that round");
       return List.copyOf(lines);
     }
-    if (Files.isDirectory(directory.get().resolve(EarlierResults.DIRECTORY))) {
+    if (EarlierResults.areIn(directory.get())) {
       lines.add(
           "          a file in %s counts only if it is that round's result for your copy"
               .formatted(
@@ -179,9 +175,13 @@ final class PreviousRound {
     }
     Mandate batch = Mandate.of(asked.signed(), person.content(asked));
     KeyFacts key = DocumentCheck.keyOf(person, asked.signed().request());
+    SigningKey signer =
+        SigningKey.of(
+            person.ring(), person.ring().key(asked.signed().request().key()).orElseThrow());
     List<Batch.Entry> listed = ((Batch) batch.terms()).entries();
     return IntStream.range(0, listed.size())
-        .mapToObj(slot -> new Entry(batch.entries().get(slot), key, listed.get(slot).enclosed()))
+        .mapToObj(
+            slot -> new Entry(batch.entries().get(slot), signer, key, listed.get(slot).enclosed()))
         .toList();
   }
 

@@ -540,8 +540,10 @@ class ReleaseSheetIT {
                 batch("main", "c", "open")));
     before.subList(0, 2).forEach(part -> show(part, RequestView.COMPLETED, Map.of()));
     Files.writeString(dist.resolve("b"), "evil");
+    Files.writeString(Files.createDirectory(dist.resolve("x")).resolve("a"), "one");
+    Files.writeString(dist.resolve("a"), "evil");
     String sums =
-        "%s *x/a\r\n%s  b\n%s  c\n%s  a\njunk\n"
+        "%s *x/a\n%s  b\n%s  c\n%s  a\n"
             .formatted(hash("one"), hash("evil"), hash("open"), hash("evil"));
     String after = ReleaseGroup.claim(before.get(0)).release();
     List<SignedRequest> second = offer(release(after, batch("main", "SHA256SUMS", sums)));
@@ -552,8 +554,9 @@ class ReleaseSheetIT {
             "after     release " + after + ": files from",
             "not completed",
             "the coordinator says that it completed for key main",
-            "checksums 1 of 5 lines")
-        .contains("line 2 is not", "line 3 is not", "line 4 is not", "line 5 is not")
+            "index     SHA256SUMS: 4 files match your copies",
+            "checksums 1 of 4 lines")
+        .contains("line 2 is not", "line 3 is not", "line 4 is not")
         .doesNotContain("does not show you");
 
     server.answers.remove(path(before.get(2)));
@@ -561,6 +564,9 @@ class ReleaseSheetIT {
 
     server.put(path(second.get(0)) + "/release", new ReleaseView(texts(second), texts(second)));
     assertThat(sheet(second.get(0))).contains("cannot be verified").doesNotContain("checksums");
+
+    Files.writeString(dist.resolve("c"), "mine");
+    assertThatThrownBy(() -> prepare(second.get(0))).hasMessageContaining("your copy of c differs");
   }
 
   private static String hash(String text) {
