@@ -4,7 +4,7 @@
 # shellcheck source=deploy/acceptance/scenarios/library.sh
 . "$(dirname "$0")/../scenarios/library.sh"
 
-approvers='ada bo' suites=(reprepro aptly ftparchive) site=http://$(free_address)
+approvers='ada alan' suites=(reprepro aptly ftparchive) site=http://$(free_address)
 people=$COUNTERSIGN_HOME/people/local
 
 # --- Builds. The same arguments give the same bytes.
@@ -89,7 +89,7 @@ ask_for_indexes() {
   local name
   must createrepo_c --no-database --general-compress-type=gz signed
   cp -r dist/apt signed
-  (cd signed && find . -type f -printf '%P\0' | LC_ALL=C sort -z | xargs -0 sha256sum --) >SHA256SUMS
+  (cd signed && find . ! -path './apt/*' -type f -printf '%P\0' | LC_ALL=C sort -z | xargs -0 sha256sum --) >SHA256SUMS
   mv SHA256SUMS signed
   id=$(ask sign --list indexes.conf)
   for name in $approvers; do cp -r signed "$name"; done
@@ -134,7 +134,7 @@ clients_install() {
 
 make_ring() {
   must cs up --one-process --bits 2048 --heartbeat-sources 0 --wait 600 --formats apt,dnf
-  must test_program agent.internal.CheapCards "$people"/{ada,bo}
+  must test_program agent.internal.CheapCards "$people"/{ada,alan}
   grep -v 'as = rpm' signing.conf >apt.conf
 }
 
@@ -237,7 +237,7 @@ second_release() {
 
   cp "$work"/site/noarch/lib-*.rpm signed/noarch
   ask_for_indexes
-  for name in $approvers; do find "$name/signed" \( -name 'lib-*.rpm' -o -name '*-lib_*.deb' \) -delete; done
+  for name in $approvers; do rm -r "$name"/signed/{apt,noarch/lib-*.rpm}; done
   sign_round indexes.conf --published "$site"
   has sheet 'upgraded *app 1.0-1 -> 1.1-1'
   publish

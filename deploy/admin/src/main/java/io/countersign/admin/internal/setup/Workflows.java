@@ -23,13 +23,16 @@ final class Workflows {
       permissions: {contents: write, id-token: write}
       """;
 
-  /** Completes {@code signed} with the files that signing did not change, and lists all of it. */
+  /** Completes {@code signed} with the files that signing did not change, and lists its files. */
   private static final String CHECKSUMS =
       """
       tar -C dist --dereference --exclude='*/.?*' -c . | tar -C signed --skip-old-files -x
-      (cd signed && find . -type f -printf '%P\\0' | LC_ALL=C sort -z | xargs -0 sha256sum --) >SHA256SUMS
+      (cd signed && find . %s-type f -printf '%%P\\0' | LC_ALL=C sort -z | xargs -0 sha256sum --) >SHA256SUMS
       mv SHA256SUMS signed
       """;
+
+  /** An apt repository has its own index, whose date differs in each approver's build. */
+  private static final String WITHOUT_APT = "! -path './" + ListText.APT_DIRECTORY + "/*' ";
 
   /** Leaves out the SQLite files, which no approver can check, and uses what every dnf unpacks. */
   private static final String DNF_INDEX =
@@ -83,7 +86,9 @@ final class Workflows {
       throws IOException {
     boolean twoRounds = ListText.hasSecondRound(formats);
     boolean hasApt = formats.contains(SetupBlock.APT);
-    String indexes = (formats.contains(SetupBlock.DNF) ? DNF_INDEX : "") + CHECKSUMS;
+    String indexes =
+        (formats.contains(SetupBlock.DNF) ? DNF_INDEX : "")
+            + CHECKSUMS.formatted(hasApt ? WITHOUT_APT : "");
     String published = twoRounds ? "signed" : "dist and signed";
     String client = "'" + ci.client().replace("'", "''") + "'";
     return switch (ci.system()) {

@@ -188,6 +188,13 @@ class ProjectFilesTest {
   }
 
   @Test
+  void theChecksumsLeaveOutAnAptRepository() throws IOException {
+    assertThat(workflow(SetupBlock.CiSystem.GITLAB, "apt", "dnf"))
+        .contains("find . ! -path './apt/*' -type f -printf '%P");
+    assertThat(workflow(SetupBlock.CiSystem.GITLAB, "dnf")).contains("find . -type f -printf '%P");
+  }
+
+  @Test
   void gitHubsWorkflowCarriesTheAptRepositoryToTheJobThatVerifiesIt() throws IOException {
     String workflow = workflow(SetupBlock.CiSystem.GITHUB, "apt");
     assertThat(workflow)
@@ -202,8 +209,8 @@ class ProjectFilesTest {
                 .toList());
   }
 
-  private String workflow(SetupBlock.CiSystem system, String format) throws IOException {
-    SetupBlock setup = files(system, format).setup();
+  private String workflow(SetupBlock.CiSystem system, String... formats) throws IOException {
+    SetupBlock setup = files(system, formats).setup();
     return Workflows.of(setup.ci().orElseThrow(), "file", ring.genesis(), setup.formats())
         .get("file");
   }
