@@ -183,9 +183,9 @@ hold_only_changes() {
 # refused FILE [OPTION...]: Ada cannot approve apt-ftparchive's suite in dist, and is told the file.
 refused() {
   id=$(ask sign --list apt.conf)
-  says 6 "$1" approve_as ada "${@:2}"
-  tail -n 1 said
-  mv said refusal
+  says 6 '' approve_as ada "${@:2}"
+  sed -n '/^countersign: /,$p' said | tee refusal
+  has refusal "$1"
   must cs request cancel "$id"
 }
 # forge SED_SCRIPT: the requester edits Packages, and makes a Release that fits.
