@@ -2,9 +2,9 @@ package io.countersign.deploy;
 
 import io.countersign.agent.CardException;
 import io.countersign.deploy.local.internal.NodeRunner;
-import io.countersign.deploy.local.internal.Tools;
 import io.countersign.deploy.node.internal.NodeArguments;
 import io.countersign.deploy.node.internal.ThisProcess;
+import io.countersign.deploy.node.internal.Tools;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

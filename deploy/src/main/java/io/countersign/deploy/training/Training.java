@@ -1,8 +1,8 @@
 package io.countersign.deploy.training;
 
 import io.countersign.deploy.local.internal.NodeRunner;
-import io.countersign.deploy.local.internal.Tools;
 import io.countersign.deploy.node.internal.NodeArguments;
+import io.countersign.deploy.node.internal.Tools;
 import io.countersign.protocol.engine.FastPrimitives;
 import java.io.File;
 import java.io.IOException;

@@ -15,6 +15,7 @@ import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -78,14 +79,20 @@ public final class CommandServer {
     }
   }
 
-  /** Returns the loader of the command line. Releases up to 0.2.0 have it on the class path. */
+  /**
+   * Returns the loader of the command line. Releases up to 0.2.0 have it on the class path, and
+   * those up to 0.8.0 have {@code Tools} in another package.
+   */
   private static ClassLoader loader() throws ReflectiveOperationException {
-    try {
-      Class<?> tools = Class.forName("io.countersign.deploy.local.internal.Tools");
-      return (ClassLoader) tools.getMethod("loader").invoke(tools.getMethod("open").invoke(null));
-    } catch (ClassNotFoundException e) {
-      return ClassLoader.getSystemClassLoader();
+    for (String place : List.of("node", "local")) {
+      try {
+        Class<?> tools = Class.forName("io.countersign.deploy." + place + ".internal.Tools");
+        return (ClassLoader) tools.getMethod("loader").invoke(tools.getMethod("open").invoke(null));
+      } catch (ClassNotFoundException _) {
+        // An earlier release.
+      }
     }
+    return ClassLoader.getSystemClassLoader();
   }
 
   private static String[] entries(Path file) throws IOException {

@@ -4,7 +4,7 @@ import io.countersign.deploy.cli.internal.options.PlainCommand;
 import io.countersign.deploy.cli.internal.sign.VerifyLine;
 import io.countersign.deploy.cli.internal.spi.CommandProvider;
 import io.countersign.deploy.cli.internal.spi.CommandProviders;
-import io.countersign.deploy.local.internal.Tools;
+import io.countersign.deploy.node.internal.Tools;
 import java.util.List;
 import java.util.Optional;
 

@@ -11,7 +11,9 @@ import io.countersign.admin.internal.index.PackageChange;
 import io.countersign.client.FileFormat;
 import io.countersign.client.internal.LocalSigner;
 import io.countersign.client.internal.SigningKey;
+import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.FormatTrial;
+import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestRing;
@@ -23,12 +25,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A batch matches an approver's directory only if the files of its indexes do. */
@@ -118,7 +124,8 @@ class IndexFollowerTest {
   private Path signEarlier(FileFormat format, String input, String result) throws IOException {
     LocalRequest asked = LocalRequest.of(KEY, format, own, input);
     firstRound.add(
-        new PreviousRound.Entry(asked.request(), KEY, FormatTrial.FACTS, Optional.empty()));
+        new PreviousRound.Entry(
+            asked.request(), KEY, FormatTrial.FACTS, asked.prepared().toBeSigned().content()));
     Path file = write("signed/" + result, "");
     asked
         .signing()
@@ -161,6 +168,43 @@ class IndexFollowerTest {
     write("app", "two");
     assertSecondRoundRefuses("app.gpg");
     assertSecondRoundRefuses("app");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "jar, app.jar, app.jar",
+    "authenticode, boot.efi, boot.efi",
+    "cms, app.jar, app.jar.p7s",
+    "jws, app.jar, app.jar.jws",
+    "sigstore, app.jar, app.jar.sigstore.json",
+    "cosign, image.json, image.json.sig",
+    "openpgp-clear, notes, notes.asc"
+  })
+  void aResultCountsInEachFormat(String name, String input, String result) throws IOException {
+    write("notes", "text\n");
+    Files.copy(
+        Path.of("../client/src/test/resources/sigstore/image.json"), own.resolve("image.json"));
+    Files.copy(
+        Path.of("src/test/resources/io/countersign/client/internal/formats/boot.efi"),
+        own.resolve("boot.efi"));
+    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(own.resolve("app.jar")))) {
+      zip.putNextEntry(new ZipEntry("a.txt"));
+    }
+    FileFormat format = FileFormat.named(name);
+    if (FormatSigning.checked(format).parameters().contains(FormatOptions.CERTIFICATE)) {
+      format =
+          new FileFormat(
+              name,
+              format.algorithm(),
+              List.of(DishonestRequester.certificate(KEY.publicKey())),
+              Map.of());
+    }
+    Path signed = signEarlier(format, input, result);
+    list("signed/SHA256SUMS", result);
+    assertThat(confirm(own.resolve("signed"), "SHA256SUMS", "openpgp")).hasSize(1);
+
+    Files.writeString(signed, "\n\n", StandardOpenOption.APPEND);
+    assertSecondRoundRefuses(result);
   }
 
   @Test

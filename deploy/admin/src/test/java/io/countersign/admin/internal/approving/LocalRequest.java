@@ -5,7 +5,6 @@ import io.countersign.admin.internal.approving.DishonestRequester.Truth;
 import io.countersign.client.FileFormat;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.SigningKey;
-import io.countersign.client.internal.format.FormatTrial;
 import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.protocol.evidence.SigningRequest;
 import java.io.IOException;
@@ -16,7 +15,7 @@ public record LocalRequest(FormatSigning signing, Prepared prepared, Path file) 
   public static LocalRequest of(SigningKey key, FileFormat format, Path top, String path)
       throws IOException {
     Path file = top.resolve(path);
-    FormatSigning signing = new FormatSigning(format, key, file, FormatTrial.TIME);
+    FormatSigning signing = new FormatSigning(format, key, file, DishonestRequester.NOW);
     String directory = path.contains("/") ? path.substring(0, path.lastIndexOf('/')) : ".";
     return new LocalRequest(signing, signing.prepare().inDirectory(directory), file);
   }

@@ -1,7 +1,7 @@
 package io.countersign.deploy.ceremony.internal;
 
 import io.countersign.deploy.guard.SoftwareHash;
-import io.countersign.deploy.local.internal.Tools;
+import io.countersign.deploy.node.internal.Tools;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;

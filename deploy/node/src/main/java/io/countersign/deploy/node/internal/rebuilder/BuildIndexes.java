@@ -1,6 +1,6 @@
 package io.countersign.deploy.node.internal.rebuilder;
 
-import io.countersign.deploy.local.internal.Tools;
+import io.countersign.deploy.node.internal.Tools;
 import io.countersign.protocol.evidence.SigningRequest;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.countersign.deploy.local.internal;
+package io.countersign.deploy.node.internal;
 
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -33,7 +33,7 @@ public final class Tools {
   private final List<Path> jars = new ArrayList<>();
   private final ClassLoader loader;
 
-  /** The {@link LabJar} is left out, because only some commands may load it. */
+  /** The lab's jar is left out, because only some commands may load it. */
   Tools(Path directory, ClassLoader parent) throws IOException {
     this.directory = directory;
     if (Files.isDirectory(directory)) {

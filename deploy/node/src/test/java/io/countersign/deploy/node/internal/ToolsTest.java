@@ -1,4 +1,4 @@
-package io.countersign.deploy.local.internal;
+package io.countersign.deploy.node.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
