@@ -16,6 +16,8 @@ final class AptFormat implements IndexFormat {
   private static final Pattern HASHES = Pattern.compile(HASH_FIELD);
   private static final Pattern LISTED_FILE =
       Pattern.compile(HASH_FIELD + "\\s*+\\p{XDigit}{32,}+[ \\t]++\\d++[ \\t]++\\S");
+  private static final Pattern LISTED_LINE =
+      Pattern.compile("\\s++\\p{XDigit}++\\s++\\d++\\s++\\S++\\s*+");
   private static final Pattern STANZA_END = Pattern.compile("\n\r*+\n");
 
   /** Goes by the content too, because a signature is valid under any name. */
@@ -38,6 +40,13 @@ final class AptFormat implements IndexFormat {
 
   @Override
   public Index read(String path, byte[] content, IndexFiles files) throws IOException {
+    // The signature is valid under any name, so the text could also be published as SHA256SUMS.
+    for (String line : new String(content, ISO_8859_1).lines().toList()) {
+      if (ChecksumLine.parse(line).isPresent() && !LISTED_LINE.matcher(line).matches()) {
+        throw StanzaReader.malformed(
+            path, "sha256sum would take this line for a checksum: " + IndexPaths.shown(line));
+      }
+    }
     return AptIndex.read(AptRelease.parse(path, content), files);
   }
 

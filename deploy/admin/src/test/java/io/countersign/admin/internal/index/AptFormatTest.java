@@ -76,6 +76,15 @@ class AptFormatTest {
   }
 
   @Test
+  void refusesALineThatSha256sumWouldCheck() throws IOException {
+    String hidden = "Description: tools\n " + "a".repeat(64) + "  other.iso\n";
+    byte[] release = bytes(own.packages(widget).release(hidden));
+
+    assertRefused(
+        () -> new AptFormat().read(RELEASE, release, new DirectoryFiles(own.root)), "other.iso");
+  }
+
+  @Test
   void readsTheDatesThatAptReads() {
     for (String date : List.of("Mon, 05 Oct 2026 09:00:00 +0000", "Mon,  5 Oct 2026 9:00:00 UTC")) {
       assertThat(AptRelease.parse(RELEASE, bytes("Date: " + date)).date())
