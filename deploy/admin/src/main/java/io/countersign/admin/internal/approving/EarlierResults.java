@@ -116,7 +116,7 @@ final class EarlierResults {
 
   private List<PreviousRound.Entry> near(String path) {
     char[] wanted = path.toCharArray();
-    Map<PreviousRound.Entry, Integer> shared = new IdentityHashMap<>();
+    IdentityHashMap<PreviousRound.Entry, Integer> shared = new IdentityHashMap<>();
     entries.forEach(entry ->
         shared.put(
             entry, Arrays.mismatch(wanted, SignedPath.orName(entry.request()).toCharArray())));
