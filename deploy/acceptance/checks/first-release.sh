@@ -98,8 +98,8 @@ release() {
   github collect >"$work/collect" || fail "the job collect: $(tail -n 30 "$work/collect")"
   id=$(grep -oP 'countersign approve \K\w{64}' "$work/collect" | tail -n 1)
   for person in ben cy; do
-    tar -C "$work/artifacts/indexes" -c signed | on user@$person 'tar -x'
-    in_terminal $person "countersign approve $id --card $person.card --connection team.connection --document signed" "$work/approved" ||
+    tar -C "$work/artifacts/indexes" -c signed | on user@$person 'tar -C dist -x'
+    in_terminal $person "countersign approve $id --card $person.card --connection team.connection --document dist" "$work/approved" ||
       fail "$person cannot approve the checksums: $(cat "$work/approved")"
   done
   github publish >"$work/publish" || fail "the job publish: $(tail -n 30 "$work/publish")"

@@ -41,8 +41,13 @@ summarize() {
 
 summarize_pending() {
   summarize 'Waiting for approval' '(.links[] | @html "<p><a href=\"\(.)\">Approve in the console</a></p>"),
-    @html "<p>Rebuild the files, or unpack the artifact <code>\(env.SIGN_ARTIFACT)</code>. To approve in a terminal:</p>",
-    @html "<pre>countersign approve \(.id) --document \(.from | @sh)</pre>"'
+    if .laterRound then
+      @html "<p>Unpack the artifact <code>\(env.SIGN_ARTIFACT)</code>, and put its <code>\(.from)</code> into <code>DIR/signed</code>, where DIR has your own build. To approve in a terminal:</p>",
+      @html "<pre>countersign approve \(.id) --document DIR</pre>"
+    else
+      @html "<p>Rebuild the files, or unpack the artifact <code>\(env.SIGN_ARTIFACT)</code>. To approve in a terminal:</p>",
+      @html "<pre>countersign approve \(.id) --document \(.from | @sh)</pre>"
+    end'
 }
 
 # Repeats the client's warnings in the summary, because few people read the log of a job that passed.

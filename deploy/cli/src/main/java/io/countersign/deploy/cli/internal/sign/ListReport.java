@@ -42,8 +42,7 @@ final class ListReport {
             : problems(results);
     detail.lines().forEach(Console::say);
     if (release.batches().stream().anyMatch(batch -> batch.state().equals("collecting"))) {
-      Console.say(
-          "approvers run: countersign approve " + id + " --document " + folder(list.from()));
+      Console.say(advice(list, id));
       links.forEach(link -> Console.say("or open " + link));
     }
     if (json) {
@@ -57,6 +56,7 @@ final class ListReport {
       result.put("to", folder(list.to()));
       result.put("evidence", folder(list.evidence()));
       result.put("pending", folder(list.pending()));
+      result.put("laterRound", list.after().isPresent());
       result.put("batches", release.batches());
       result.put("files", results);
       Console.json(result);
@@ -66,6 +66,18 @@ final class ListReport {
       Console.print(id);
     }
     return exit;
+  }
+
+  /**
+   * A later round starts from the requester's results, which must not be compared with themselves.
+   */
+  private static String advice(SigningList list, String id) {
+    String command = "countersign approve " + id + " --document ";
+    return list.after().isEmpty()
+        ? "approvers run: " + command + folder(list.from())
+        : "approvers put the earlier round's results into DIR/signed, where DIR is their own build, and run: "
+            + command
+            + "DIR";
   }
 
   private static List<FileResult> results(ListedFiles files, ListSigning.Result release) {
