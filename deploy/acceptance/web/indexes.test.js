@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { PAGES, described, sha256 } from './mock-ring.js';
 
 const { compareCopy } = await import(new URL('core/copy.js', PAGES));
-const { releaseDates } = await import(new URL('core/indexes.js', PAGES));
+const { isIndex, releaseDates } = await import(new URL('core/indexes.js', PAGES));
 const { copyIndex, neighbours, pairCopies } = await import(new URL('core/pairing.js', PAGES));
 
 const wanted = (name, text) => ({ ...described(name, text), content: null });
@@ -17,6 +17,12 @@ for (const [at, { name, text, index }] of JSON.parse(readFileSync(new URL('index
     assert.equal((await compareCopy(new File([whole], name), wanted(name, whole))).verdict, index ? 'unknown' : 'matches');
   });
 }
+
+test('a mark of UTF-16 hides no line', async () => {
+  for (const start of ['\ufeff', '\ufeffNotes\n']) {
+    assert.ok(await isIndex(new File([Buffer.from(start, 'utf16le'), `\n${sha256('a')}  a\n`], 'notes.txt')));
+  }
+});
 
 async function follow(list, copies) {
   const files = Object.entries({ 'x64/SHA256SUMS': list, ...copies }).map(([path, text]) => Object.assign(new File([text], basename(path)), { path }));

@@ -11,7 +11,10 @@ const HEAD_BYTES = 64 << 10;
 const LARGEST_INDEX = 16 << 20;
 const HASH = '(?:md5|sha-?(?:1|224|256|384|512)|b2|blake2b?)';
 const INDEX_NAME = new RegExp(`^repomd\\.xml$|.\\.${HASH}(sum)?(\\.txt)?$|(^|[-_.])(${HASH}sums|checksums?)(\\.txt)?$`, 'i');
-const CHECKSUM = /^[ \t]*\\?([\da-f]{32,128}[ \t][ *].|[\da-f]{56,128}[ \t].|[a-z][\w/-]{1,20} ?\(.+\)[ \t]*=[ \t]*[\da-f]{32})/is;
+const CHECKSUM = /^[ \t]*\\?([\da-f]{56,128}[ \t].|[a-z][\w/-]{1,20} ?\(.+\)[ \t]*=[ \t]*[\da-f]{32})/is;
+/** A commit's hash has the length of SHA-1, so such a line counts only in a file that is named like a list. */
+const SHORT_CHECKSUM = /^[ \t]*\\?[\da-f]{32,40}[ \t][ *]./is;
+const LIKE_A_LIST = /sums?(?![a-z])|hash|digest|manifest|md5|sha-?\d/i;
 const APT_HASHES = /(?:^|\n)(?:MD5Sum|SHA1|SHA256|SHA512)\s*:/i;
 const APT_FILE = new RegExp(`${APT_HASHES.source}\\s*[\\da-f]{32,}[ \\t]+\\d+[ \\t]+\\S`, 'i');
 const STANZA_END = /\n\r*\n/;
@@ -34,11 +37,16 @@ async function isRelease(file, head) {
   return APT_FILE.test(text.startsWith('-----BEGIN PGP') ? text : text.split(STANZA_END, 1)[0]);
 }
 
-/** @param {string} text @param {boolean} cut true if the root element may come later */
-function isRepomd(text, cut) {
-  const start = text.replaceAll('\0', '').trimStart();
-  if (!start.startsWith('<')) return cut && !text.trim();
-  return start.includes('<repomd') || OTHER_ENCODING.test(start) || (cut && !/^<[^!?][^>]*>/.test(start.replace(XML_PROLOG, '')));
+/** @param {File} file @param {string} head without a byte-order mark */
+async function isRepomd(file, head) {
+  let text = head.replaceAll('\0', '').trimStart();
+  if (text && !text.startsWith('<')) return false;
+  // White space or a comment of any length may come before the root element.
+  if (file.size > HEAD_BYTES && !/^<[^!?][^>]*>/.test(text.replace(XML_PROLOG, ''))) {
+    if (file.size >= LARGEST_INDEX) return true;
+    text = (await startOf(file, LARGEST_INDEX)).replace(BYTE_ORDER_MARK, '').replaceAll('\0', '').trimStart();
+  }
+  return text.includes('<repomd') || OTHER_ENCODING.test(text);
 }
 
 /** Goes by the content too, because a signature is valid under any name. @param {File} file */
@@ -47,7 +55,8 @@ export async function isIndex(file) {
   const text = BYTE_ORDER_MARK.test(head) ? head.replace(BYTE_ORDER_MARK, '').replaceAll('\0', '') : head;
   // An archive or a program is no list for having one inside.
   const rows = text.split('\n', text.includes('\0') ? 1 : undefined);
-  return INDEX_NAME.test(file.name) || rows.some((row) => CHECKSUM.test(row)) || isRepomd(text, head.length === HEAD_BYTES) || isRelease(file, head);
+  const isChecksum = (/** @type {string} */ row) => CHECKSUM.test(row) || (LIKE_A_LIST.test(file.name) && SHORT_CHECKSUM.test(row));
+  return INDEX_NAME.test(file.name) || rows.some(isChecksum) || await isRepomd(file, text) || isRelease(file, head);
 }
 
 /** Returns the dates of apt's Release as a subject's parameters, as ReleaseDates.java does. @param {Blob} file */

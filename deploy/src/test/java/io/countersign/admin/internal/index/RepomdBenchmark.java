@@ -71,7 +71,7 @@ public final class RepomdBenchmark {
     Path own = folder.resolve("own");
     byte[] repomd = Files.readAllBytes(own.resolve(REPOMD));
     IndexResult result =
-        new IndexCheck(own, Clock.systemUTC(), Optional.of(published), SignedInside.NONE)
+        new OwnIndexes(own, Clock.systemUTC(), Optional.of(published), OwnIndexes.NONE)
             .follow(REPOMD, repomd, repomd);
     if (result.compared() != ADDED || result.unchanged() != count - ADDED) {
       throw new IllegalStateException(result.toString());

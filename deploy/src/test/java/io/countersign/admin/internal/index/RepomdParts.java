@@ -54,7 +54,6 @@ public final class RepomdParts {
   private static void read(byte[] repomd, IndexFiles files) throws IOException {
     RepomdFormat format = new RepomdFormat();
     Part.accepted(format.recognises("any", repomd));
-    Part.accepted(format.differOnlyInDates(SampleRepodata.REPOMD, repomd, repomd));
     compare(format.read(SampleRepodata.REPOMD, repomd, files));
   }
 

@@ -76,6 +76,10 @@ final class CopyIndex {
     }
   }
 
+  Path top() {
+    return top;
+  }
+
   /** Returns the files with this name, in any directory. */
   Set<Path> named(String name) {
     return byName.getOrDefault(ReleasePaths.name(name), Set.of());

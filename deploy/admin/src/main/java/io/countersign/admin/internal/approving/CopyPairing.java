@@ -120,12 +120,7 @@ final class CopyPairing {
       throws IOException {
     Optional<String> path = SignedPath.of(entry);
     if (path.isPresent()) {
-      return bestComparison(
-          entry,
-          key,
-          content,
-          Stream.concat(
-              index.at(path.get()).stream(), indexes.requestersIndex(path.get()).stream()));
+      return bestComparison(entry, key, content, rivals(entry).stream());
     }
     String name = name(entry);
     Set<Path> all = index.named(name);
@@ -155,6 +150,15 @@ final class CopyPairing {
                       ADVICE));
     }
     return Optional.of(new Compared(copy, result));
+  }
+
+  /** Returns the files at an entry's path, the requester's last, or else those of its name. */
+  private Collection<Path> rivals(SigningRequest entry) throws IOException {
+    Optional<String> path = SignedPath.of(entry);
+    return path.isEmpty()
+        ? index.named(name(entry))
+        : Stream.concat(index.at(path.get()).stream(), indexes.requestersAt(path.get()).stream())
+            .toList();
   }
 
   /**
@@ -200,8 +204,13 @@ final class CopyPairing {
         named.add(copy.resolveSibling("").toRealPath().resolve(copy.getFileName()));
       }
     }
-    return index.unlinkedFiles().stream()
-        .filter(copy -> !named.contains(copy) && !indexes.accountsFor(copy))
+    List<Path> omitted = new ArrayList<>();
+    for (Path copy : index.unlinkedFiles()) {
+      if (!named.contains(copy) && !indexes.accountsFor(copy)) {
+        omitted.add(copy);
+      }
+    }
+    return omitted.stream()
         .map(index::path)
         .filter(path -> !("/" + path).contains("/."))
         .sorted()
@@ -219,14 +228,18 @@ final class CopyPairing {
   }
 
   /**
-   * Returns advice if the only file of a missing entry's name is at another path, or else nothing.
+   * Returns why a missing entry's file does not count, or where the only one of its name is, or
+   * else nothing.
    */
   String hint(SigningRequest entry) throws IOException {
-    Set<Path> sameName = index.named(NamedFile.nameOf(entry));
-    if (sameName.size() == 1 && !indexes.mayBeCopy(sameName.iterator().next())) {
-      return " (your directory '%s' is for the requester's results, so nothing in it is a copy)"
-          .formatted(EarlierResults.DIRECTORY);
+    Collection<Path> rivals = rivals(entry);
+    for (Path file : rivals) {
+      Optional<String> why = indexes.whyNoCopy(index.top(), file, rivals);
+      if (why.isPresent()) {
+        return " (" + why.get() + ")";
+      }
     }
+    Set<Path> sameName = index.named(NamedFile.nameOf(entry));
     return sameName.size() == 1
         ? " (only " + SafeText.line(index.path(sameName.iterator().next())) + ")"
         : "";
@@ -239,7 +252,7 @@ final class CopyPairing {
     Map<Verdict, Compared> found = new EnumMap<>(Verdict.class);
     for (Iterator<Path> each = copies.iterator(); each.hasNext(); ) {
       Path copy = each.next();
-      if (!indexes.mayBeCopy(copy)) {
+      if (indexes.whyNoCopy(index.top(), copy, rivals(entry)).isPresent()) {
         continue;
       }
       Compared compared =

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.bouncycastle.util.BigIntegers;
 
 /**
@@ -36,7 +37,8 @@ import org.bouncycastle.util.BigIntegers;
  * below their own build. An index has the hashes of these files, and no approver can build them. So
  * one counts if it is exactly what that round makes of the approver's copy, as {@code verify
  * --list} requires. The requester decides whether a request names a previous round, so that
- * directory never holds copies. Not thread-safe.
+ * directory is theirs in every batch. {@link IndexFollower} says which indexes in it may stand in
+ * for a copy. Not thread-safe.
  */
 final class EarlierResults {
   static final String DIRECTORY = "signed";
@@ -50,6 +52,8 @@ final class EarlierResults {
 
   private static final int LONGEST_RAW_BYTES = 2048;
 
+  private static final Pattern PLAIN_END = Pattern.compile("[\\p{L}\\p{M}\\p{N}_./+-]*+\\z");
+
   private final Path top;
   private final List<PreviousRound.Entry> entries;
   private final ReleasePaths tree = new ReleasePaths();
@@ -59,7 +63,6 @@ final class EarlierResults {
    * @param top the real path of the approver's directory
    */
   EarlierResults(Path top, List<PreviousRound.Entry> entries) {
-
     this.top = top;
     this.entries = entries.stream().filter(entry -> entry.request().subject() != null).toList();
   }
@@ -80,9 +83,30 @@ final class EarlierResults {
     return top.resolve(DIRECTORY);
   }
 
-  /** Returns the requester's file at a path, unchecked. */
+  /** Returns true if a file is in that directory, however its path is spelled. */
+  boolean holds(Path file) throws IOException {
+    return file.startsWith(directory()) || file.toRealPath().startsWith(directory().toRealPath());
+  }
+
+  /**
+   * Returns the requester's file at a path, if they put no punctuation of their own into it. A line
+   * of checksums could otherwise be a shell's command too. Its content is not checked.
+   */
   Optional<Path> find(String path) throws IOException {
-    return find(directory(), path);
+    String start = PLAIN_END.matcher(path).replaceFirst("");
+    return start.isEmpty() || beginsOwnPath(start) ? find(directory(), path) : Optional.empty();
+  }
+
+  private boolean beginsOwnPath(String start) throws IOException {
+    int slash = start.lastIndexOf('/');
+    String name = ReleasePaths.name(start.substring(slash + 1));
+    for (Path folder : slash < 0 ? List.of(top) : tree.find(top, start.substring(0, slash))) {
+      if (!holds(folder)
+          && tree.children(folder).keySet().stream().anyMatch(own -> own.startsWith(name))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private Optional<Path> find(Path root, String path) throws IOException {

@@ -40,7 +40,7 @@ public record FollowedIndex(String path, IndexResult result, boolean sought, boo
         result.unchanged(),
         result.changes().isPresent(),
         changes(),
-        result.notes());
+        Stream.concat(result.warnings().stream(), result.notes().stream()).toList());
   }
 
   static List<String> rows(List<FollowedIndex> all) {
@@ -72,7 +72,8 @@ public record FollowedIndex(String path, IndexResult result, boolean sought, boo
     } else if (sought) {
       lines.add("WARNING   no such index is published, so removals and downgrades are not shown");
     }
-    result.notes().forEach(note -> lines.add("WARNING   " + note));
+    result.warnings().forEach(warning -> lines.add("WARNING   " + warning));
+    result.notes().forEach(note -> lines.add("note      " + note));
     result.validUntil().ifPresent(end -> lines.add("expires   " + end));
     return lines.stream();
   }

@@ -5,9 +5,9 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.index.IndexCheck;
 import io.countersign.admin.internal.index.IndexException;
 import io.countersign.admin.internal.index.IndexFiles;
+import io.countersign.admin.internal.index.IndexKind;
 import io.countersign.admin.internal.index.IndexResult;
 import io.countersign.admin.internal.index.PublishedRepository;
-import io.countersign.admin.internal.index.SignedInside;
 import io.countersign.client.internal.openpgp.ReleaseDates;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -20,10 +20,10 @@ import java.nio.file.Path;
 import java.security.PublicKey;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -41,12 +41,13 @@ public final class IndexFollower {
   private final Optional<String> published;
   private final boolean full;
   private final Optional<EarlierResults> earlier;
+  private final IndexDirectories directories = new IndexDirectories();
   private final Map<Asked, FollowedIndex> followed = new HashMap<>();
 
   /** The further indexes, and the copies, that were checked against an index. */
   private final Set<Path> reached = new HashSet<>();
 
-  /** The requester's {@code repomd.xml} files that were followed for a list of checksums. */
+  /** The indexes that were followed because a list of checksums names their parts. */
   private final Set<Path> tried = new HashSet<>();
 
   /**
@@ -87,49 +88,81 @@ public final class IndexFollower {
     return new IndexFollower(published, full, results);
   }
 
-  /** Returns false for a requester's file, unless it is an index, which stands only for others. */
-  boolean mayBeCopy(Path file) throws IOException {
-    return !isRequesters(file) || isIndex(file);
+  /**
+   * Returns why a file cannot be an entry's copy, or empty if it can. Of the files that may be the
+   * requester's, only an index can, and only one whose text is confirmed by the files it names.
+   *
+   * @param top the approver's directory, as the file's path begins
+   * @param rivals the files at the entry's path, or of its name if it has no signed path
+   */
+  Optional<String> whyNoCopy(Path top, Path file, Collection<Path> rivals) throws IOException {
+    if (isRequesters(file)) {
+      return mayStandIn(file, rivals)
+          ? Optional.empty()
+          : Optional.of(
+              "your directory '%s' is for the requester's results, so only a repomd.xml or a list of nothing but checksums counts there"
+                  .formatted(EarlierResults.DIRECTORY));
+    }
+    return directories.hold(top, file) && !IndexDirectories.isIndex(file)
+        ? Optional.of(cameWithIndex(withSlashes(top.relativize(file))))
+        : Optional.empty();
   }
 
-  private boolean isRequesters(Path file) {
-    return earlier.filter(results -> file.startsWith(results.directory())).isPresent();
+  /** An own index of the same kind gives way, because it cannot name the signed files. */
+  private boolean mayStandIn(Path requesters, Collection<Path> rivals) throws IOException {
+    IndexKind allowed = requesters.endsWith(REPOMD) ? IndexKind.REPOMD : IndexKind.PLAIN_LIST;
+    Optional<IndexKind> kind = kindOf(requesters).filter(allowed::equals);
+    for (Path rival : rivals) {
+      if (!isRequesters(rival) && !kindOf(rival).equals(kind)) {
+        return false;
+      }
+    }
+    return kind.isPresent();
   }
 
-  /** Returns the requester's index at a signed path, which may stand in for the approver's own. */
-  Optional<Path> requestersIndex(String path) throws IOException {
-    Optional<Path> file = earlier.isEmpty() ? Optional.empty() : earlier.get().find(path);
-    return file.isPresent() && isIndex(file.get()) ? file : Optional.empty();
+  private static String cameWithIndex(String path) {
+    return SafeText.line(path)
+        + " may have come with the requester's index, so it cannot count as your copy: ask for a release that has it outside dists and repodata, or leaves it out";
+  }
+
+  private boolean isRequesters(Path file) throws IOException {
+    return earlier.isPresent() && earlier.get().holds(file);
+  }
+
+  /** Returns the requester's file at a signed path, unchecked. */
+  Optional<Path> requestersAt(String path) throws IOException {
+    return earlier.isEmpty() ? Optional.empty() : earlier.get().find(path);
   }
 
   /** Returns true if a file was checked as a part of an index, or is the requester's. */
-  boolean accountsFor(Path file) {
+  boolean accountsFor(Path file) throws IOException {
     return reached.contains(file) || isRequesters(file);
   }
 
   /** Returns advice on a copy that differs, after a space, or nothing. */
   static String hint(Path copy) throws IOException {
-    return isIndex(copy)
+    return IndexDirectories.isIndex(copy)
         ? " (it is an index: to learn which file differs, put the requester's indexes in place of yours)"
         : "";
   }
 
-  private static boolean isIndex(Path file) throws IOException {
-    return IndexCheck.isIndex(withSlashes(file), file);
+  private static Optional<IndexKind> kindOf(Path file) throws IOException {
+    return IndexCheck.kindOf(withSlashes(file), file);
   }
 
   /**
-   * Returns true if a copy that gives a request's bytes is an index. One with other dates always
-   * counts as such, so that they are judged.
+   * Returns true if a request signs a file, and its copy is an index or has other dates than the
+   * request states. Only following judges those dates.
    */
   public static boolean mustFollow(SigningRequest request, Path copy) throws IOException {
     return RequestKind.of(request).signsFiles()
-        && (isIndex(copy) || !ReleaseDates.asStated(request, copy, copy::equals));
+        && (IndexCheck.isIndex(withSlashes(copy), copy)
+            || !ReleaseDates.asStated(request, copy, copy::equals));
   }
 
   /** Returns the {@code Date} of an index that has been followed, if it is apt's. */
   public static Optional<Instant> dateOf(Path index) throws IOException {
-    return IndexCheck.dateOf(withSlashes(index), read(index));
+    return IndexCheck.dateOf(withSlashes(index), IndexCheck.read(index));
   }
 
   /** Returns the directory at which the paths of an index start, by the layouts of apt and dnf. */
@@ -154,7 +187,8 @@ public final class IndexFollower {
    *
    * @param top the approver's directory, as the copy's path begins
    * @param copy gives the request's bytes, with the dates that the request states
-   * @throws AdminException that names the files which are missing or differ
+   * @throws AdminException that names the files which are missing or differ, caused by an {@link
+   *     IndexException}
    */
   public Optional<FollowedIndex> follow(SigningRequest request, PublicKey key, Path top, Path copy)
       throws IOException {
@@ -163,9 +197,11 @@ public final class IndexFollower {
     }
     try {
       return Optional.of(
-          follow(key, top, copy, ReleaseDates.asStated(request, copy, IndexFollower::read)));
+          follow(key, top, copy, ReleaseDates.asStated(request, copy, IndexCheck::read)));
     } catch (IndexException e) {
-      throw new AdminException(Reason.INTEGRITY, e.getMessage() + "\nNothing is signed");
+      var refusal = new AdminException(Reason.INTEGRITY, e.getMessage() + "\nNothing is signed");
+      refusal.initCause(e);
+      throw refusal;
     }
   }
 
@@ -183,13 +219,13 @@ public final class IndexFollower {
                   Clock.systemUTC(),
                   published.map(place ->
                       new PublishedRepository(IndexFiles.at("--published", place), List.of(key))),
-                  requesters(key, top))
+                  file -> requestersFile(key, top, file))
               .follow(
                   path,
                   signed,
-                  read(copy),
+                  IndexCheck.read(copy),
                   noting(root, checked),
-                  file -> checked.add(ownCopy(top, file)));
+                  file -> checked.add(ownCopy(key, top, file)));
       // Only now, so that no part of this index can vouch for itself.
       reached.addAll(checked);
       index = new FollowedIndex(path, result, published.isPresent(), full);
@@ -198,29 +234,26 @@ public final class IndexFollower {
     return index;
   }
 
-  private Path ownCopy(Path top, String path) {
-    if (earlier.isPresent()
-        && path.toLowerCase(Locale.ROOT).startsWith(EarlierResults.DIRECTORY + "/")) {
+  /**
+   * Returns the approver's path of a file that has matched an index.
+   *
+   * @throws IndexException if the file there may be the requester's, and nothing has checked it
+   */
+  private Path ownCopy(PublicKey key, Path top, String path) throws IOException {
+    Path copy = top.resolve(path);
+    if (!Files.exists(copy)) {
+      return copy;
+    }
+    if (isRequesters(copy)) {
       throw new IndexException(
           SafeText.line(path)
               + " is the requester's file, and not your copy: ask for an index whose paths start below "
               + EarlierResults.DIRECTORY);
     }
-    return top.resolve(path);
-  }
-
-  private SignedInside requesters(PublicKey key, Path top) {
-    return new SignedInside() {
-      @Override
-      public Optional<Path> signedForm(String path, Path copy) throws IOException {
-        return requestersFile(key, top, path);
-      }
-
-      @Override
-      public Optional<Path> withoutCopy(String path) throws IOException {
-        return requestersFile(key, top, path);
-      }
-    };
+    if (directories.hold(top, copy) && !isPartOfIndex(key, top, copy)) {
+      throw new IndexException(cameWithIndex(path));
+    }
+    return copy;
   }
 
   /**
@@ -228,21 +261,26 @@ public final class IndexFollower {
    * from the results, and a list of checksums may name it.
    */
   private Optional<Path> requestersFile(PublicKey key, Path top, String path) throws IOException {
-    if (earlier.isEmpty()) {
-      return Optional.empty();
-    }
-    Optional<Path> file = earlier.get().find(path);
-    if (file.isEmpty() || earlier.get().isResult(path)) {
+    Optional<Path> file = requestersAt(path);
+    if (file.isEmpty() || earlier.orElseThrow().isResult(path)) {
       return file;
     }
     Path repomd = file.get().resolveSibling("repomd.xml");
-    if (!repomd.endsWith(REPOMD) || !Files.isRegularFile(repomd)) {
-      return Optional.empty();
+    return repomd.endsWith(REPOMD)
+            && IndexDirectories.isIndex(repomd)
+            && isPartOfIndex(key, top, file.get())
+        ? file
+        : Optional.empty();
+  }
+
+  /** Follows the index to which a file may belong, which need not be signed in this approval. */
+  private boolean isPartOfIndex(PublicKey key, Path top, Path file) throws IOException {
+    Optional<Path> index =
+        reached.contains(file) ? Optional.empty() : IndexDirectories.indexOf(top, file);
+    if (index.isPresent() && tried.add(index.get())) {
+      var _ = follow(key, top, index.get(), IndexCheck.read(index.get()));
     }
-    if (tried.add(repomd)) {
-      var _ = follow(key, top, repomd, read(repomd));
-    }
-    return file.filter(reached::contains);
+    return reached.contains(file);
   }
 
   /** Returns the files below a directory, and notes those that are read. */
@@ -261,13 +299,6 @@ public final class IndexFollower {
         return files.has(path);
       }
     };
-  }
-
-  /** Reads one byte more than an index may have, so that a longer one is refused. */
-  private static byte[] read(Path index) throws IOException {
-    try (InputStream in = Files.newInputStream(index)) {
-      return in.readNBytes(IndexCheck.MAX_BYTES + 1);
-    }
   }
 
   private static String withSlashes(Path file) {

@@ -57,8 +57,8 @@ final class AptFormat implements IndexFormat {
   }
 
   @Override
-  public boolean differOnlyInDates(String path, byte[] one, byte[] other) {
-    return differences(path, one, other).isEmpty();
+  public IndexKind kind(byte[] content) {
+    return IndexKind.RELEASE;
   }
 
   @Override
@@ -73,6 +73,7 @@ final class AptFormat implements IndexFormat {
 
   @Override
   public Optional<Duration> validity(String path, byte[] content) {
-    return AptRelease.parse(path, content).validity();
+    AptRelease release = AptRelease.parse(path, content);
+    return IndexCheck.validity(release.date(), release.validUntil());
   }
 }

@@ -144,9 +144,7 @@ final class AptIndex implements Index {
   private void use(long bytes) {
     memory -= bytes;
     if (memory < 0) {
-      throw new IndexException(
-          "%s names more packages than fit into %d MiB of memory: give Java more, as with COUNTERSIGN_JAVA_OPTS=-Xmx2g"
-              .formatted(shown(release.path()), Runtime.getRuntime().maxMemory() >> 20));
+      throw IndexException.outOfMemory(release.path());
     }
   }
 
@@ -236,11 +234,11 @@ final class AptIndex implements Index {
   }
 
   @Override
-  public List<String> notes(Optional<Index> published) {
-    List<String> notes = new ArrayList<>();
+  public List<String> warnings(Optional<Index> published) {
+    List<String> warnings = new ArrayList<>();
     if (published.orElse(null) instanceof AptIndex earlier) {
       for (String name : release.fieldsDifferingFrom(earlier.release)) {
-        notes.add(
+        warnings.add(
             "%s changes from \"%s\" to \"%s\""
                 .formatted(
                     AptFields.title(name),
@@ -248,11 +246,15 @@ final class AptIndex implements Index {
                     shown(release.field(name))));
       }
     }
-    if (!onlyHashed.isEmpty()) {
-      notes.add(
-          "not checked against the packages, as they serve only searches and descriptions: "
-              + IndexPaths.some(onlyHashed));
-    }
-    return notes;
+    return warnings;
+  }
+
+  @Override
+  public List<String> notes() {
+    return onlyHashed.isEmpty()
+        ? List.of()
+        : List.of(
+            "not checked against the packages, as they serve only searches and descriptions: "
+                + IndexPaths.some(onlyHashed));
   }
 }

@@ -220,7 +220,7 @@ final class AptLists {
   }
 
   private IndexException missing(ListedFile form) {
-    return new IndexException(
+    return IndexException.missing(
         "%s lists %s, which is missing: put it at that path"
             .formatted(shown(release.path()), shown(release.pathOf(form.name()))));
   }

@@ -3,7 +3,6 @@ package io.countersign.admin.internal.index;
 import static io.countersign.admin.internal.index.IndexPaths.shown;
 
 import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -90,10 +89,6 @@ record AptRelease(
 
   String field(String name) {
     return fields.getOrDefault(name, "");
-  }
-
-  Optional<Duration> validity() {
-    return validUntil.map(end -> Duration.between(date.orElseThrow(), end));
   }
 
   List<String> fieldsDifferingFrom(AptRelease other) {

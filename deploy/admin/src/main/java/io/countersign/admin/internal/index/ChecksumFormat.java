@@ -1,6 +1,8 @@
 package io.countersign.admin.internal.index;
 
 import static io.countersign.admin.internal.index.IndexPaths.shown;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.countersign.admin.internal.index.ChecksumLine.Form;
@@ -8,9 +10,11 @@ import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.format.FormatText;
 import io.countersign.protocol.internal.text.MarkedText;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +34,12 @@ final class ChecksumFormat implements IndexFormat {
   private static final Pattern OF_MANY_FILES =
       Pattern.compile("(?i)(?:.*[-_.])?(?:" + FUNCTION + "sums|checksums?)(?:\\.txt)?");
 
+  /** A name under which a person would expect a list. The console's indexes.js has the same. */
+  private static final Pattern LIKE_A_LIST =
+      Pattern.compile("(?i)sums?(?![a-z])|hash|digest|manifest|md5|sha-?\\d");
+
+  private static final Pattern WORDS = Pattern.compile("^(?!\\s*+#).*?\\p{Alpha}");
+
   /** A size and a name, as they follow a hash in Debian's {@code .dsc} and {@code .changes}. */
   private static final Pattern DEBIAN_ROW = Pattern.compile(" \\p{XDigit}++ ++\\d++ \\S.*");
 
@@ -38,8 +48,21 @@ final class ChecksumFormat implements IndexFormat {
       Pattern.compile(
           "\\p{XDigit}{56}|\\) ?= ?[A-Za-z0-9+/]{38}|^\\s*+[A-Za-z0-9+/]{38,86}+={0,2}+ [ *]\\S");
 
-  /** The files of a list, which have no versions, and no fields to agree with. */
-  private record Listed(List<IndexedFile> files) implements Index {
+  /**
+   * The files of a list, which have no versions, and no fields to agree with.
+   *
+   * @param unchecked the names in an own text that lead to no copy
+   */
+  private record Listed(List<IndexedFile> files, List<String> unchecked) implements Index {
+    @Override
+    public List<String> warnings(Optional<Index> published) {
+      return unchecked.isEmpty()
+          ? List.of()
+          : List.of(
+              "its checksums of files that you do not hold are not checked, so the text must be your own: "
+                  + IndexPaths.some(unchecked));
+    }
+
     @Override
     public String identity() {
       return "a list of checksums";
@@ -66,19 +89,39 @@ final class ChecksumFormat implements IndexFormat {
 
   /** One line with a checksum makes a list, since sha256sum passes over the others. */
   @Override
-  public boolean recognises(String path, byte[] head) {
+  public boolean recognises(String path, byte[] content) {
+    byte[] head = Arrays.copyOf(content, Math.min(content.length, IndexCheck.HEAD_BYTES));
     String name = IndexPaths.name(path);
-    boolean named = OF_ONE_FILE.matcher(name).matches() || OF_MANY_FILES.matcher(name).matches();
-    String text = FormatText.of(head);
-    if (named) {
-      return text.isEmpty() && head.length > 0
+    boolean isUtf16 = MarkedText.isUtf16(ByteBuffer.wrap(head));
+    // sha256sum knows no byte-order mark, so it reads other lines than a person does.
+    String text =
+        isUtf16
+            ? new String(head, UTF_16) + "\n" + new String(head, ISO_8859_1)
+            : FormatText.of(head);
+    if (isNamed(name)) {
+      return (text.isEmpty() && head.length > 0)
           || head.length >= IndexCheck.HEAD_BYTES
           || rows(text).anyMatch(row -> ChecksumLine.parse(row).isPresent() || hasStrayHash(row));
     }
+    boolean countsShort = LIKE_A_LIST.matcher(name).find();
     // An archive or a program is no list for having one inside.
     return rows(text)
-        .limit(text.contains("\0") ? 1 : Long.MAX_VALUE)
-        .anyMatch(ChecksumFormat::marksAList);
+        .limit(!isUtf16 && text.contains("\0") ? 1 : Long.MAX_VALUE)
+        .anyMatch(row -> listing(row).filter(line -> countsShort || !line.isShort()).isPresent());
+  }
+
+  private static boolean isNamed(String name) {
+    return OF_ONE_FILE.matcher(name).matches() || OF_MANY_FILES.matcher(name).matches();
+  }
+
+  @Override
+  public IndexKind kind(byte[] content) {
+    String text = FormatText.of(content);
+    return !text.isEmpty()
+            && !text.contains("\0")
+            && rows(text).allMatch(row -> row.isEmpty() || ChecksumLine.parse(row).isPresent())
+        ? IndexKind.PLAIN_LIST
+        : IndexKind.TEXT;
   }
 
   private static Stream<String> rows(String text) {
@@ -86,7 +129,7 @@ final class ChecksumFormat implements IndexFormat {
   }
 
   /** Leaves out what other texts have: a hash alone, and a commit's hash before its subject. */
-  private static boolean marksAList(String row) {
+  private static Optional<ChecksumLine> listing(String row) {
     return ChecksumLine.parse(row)
         .filter(line ->
             switch (line.form()) {
@@ -95,8 +138,7 @@ final class ChecksumFormat implements IndexFormat {
                   !DEBIAN_ROW.matcher(row).matches()
                       && (line.form() == Form.USUAL || !line.isShort());
               case BARE -> false;
-            })
-        .isPresent();
+            });
   }
 
   private static boolean hasStrayHash(String row) {
@@ -106,7 +148,49 @@ final class ChecksumFormat implements IndexFormat {
 
   @Override
   public Index read(String path, byte[] content, IndexFiles files) {
-    return listed(path, lines(path, content));
+    return listed(path, lines(path, content), List.of());
+  }
+
+  /**
+   * A script or a release note may have checksums of files outside the release, so only those of
+   * the approver's copies are followed. What could pass for a list, by its name or by its lines,
+   * may be the requester's, and is read as one.
+   */
+  @Override
+  public Index readOwn(String path, byte[] content, IndexFiles files) throws IOException {
+    String name = IndexPaths.name(path);
+    String text = text(path, content);
+    List<ChecksumLine> lines =
+        rows(text).flatMap(row -> listing(row).stream()).filter(line -> !line.isShort()).toList();
+    if (isNamed(name)
+        || LIKE_A_LIST.matcher(name).find()
+        || text.stripLeading().startsWith("-----BEGIN PGP")
+        || rows(text).filter(ChecksumFormat::isProse).count() <= lines.size()) {
+      return read(path, content, files);
+    }
+    List<ChecksumLine> held = new ArrayList<>();
+    List<String> unchecked = new ArrayList<>();
+    for (ChecksumLine line : lines) {
+      if (isHeld(path, line, files)) {
+        held.add(line);
+      } else {
+        unchecked.add(line.name());
+      }
+    }
+    return listed(path, held, unchecked);
+  }
+
+  private static boolean isProse(String row) {
+    return WORDS.matcher(row).find() && ChecksumLine.parse(row).isEmpty() && !hasStrayHash(row);
+  }
+
+  private static boolean isHeld(String path, ChecksumLine line, IndexFiles files)
+      throws IOException {
+    try {
+      return line.function().isPresent() && files.has(pathOf(path, line));
+    } catch (IndexException notAPathOfACopy) {
+      return false;
+    }
   }
 
   private static List<ChecksumLine> lines(String path, byte[] content) {
@@ -131,6 +215,11 @@ final class ChecksumFormat implements IndexFormat {
   }
 
   private static String text(String path, byte[] content) {
+    if (MarkedText.isUtf16(ByteBuffer.wrap(content))
+        && rows(new String(content, ISO_8859_1))
+            .anyMatch(row -> ChecksumLine.parse(row).isPresent())) {
+      throw refusal(path, "begins as UTF-16, but has a checksum in ASCII that an editor hides");
+    }
     try {
       return new String(MarkedText.toUtf8(shown(path), content), UTF_8);
     } catch (IOException e) {
@@ -138,7 +227,7 @@ final class ChecksumFormat implements IndexFormat {
     }
   }
 
-  private static Index listed(String path, List<ChecksumLine> lines) {
+  private static Index listed(String path, List<ChecksumLine> lines, List<String> unchecked) {
     Map<String, Map<String, String>> byPath = new LinkedHashMap<>();
     for (ChecksumLine line : lines) {
       String file = pathOf(path, line);
@@ -159,7 +248,7 @@ final class ChecksumFormat implements IndexFormat {
               Optional.empty(),
               DocumentDigests.hash("SHA-256", entry)));
     });
-    return new Listed(files);
+    return new Listed(files, unchecked);
   }
 
   /**

@@ -29,8 +29,13 @@ interface Index {
   /** Orders two versions of a package as this index's clients do. */
   int compareVersions(String one, String other);
 
-  /** Returns what else an approver should read, in lines that are safe to show. */
-  default List<String> notes(Optional<Index> published) {
+  /** Returns what should make an approver look again, in lines that are safe to show. */
+  default List<String> warnings(Optional<Index> published) {
+    return List.of();
+  }
+
+  /** Returns the routine limits of the check, in lines that are safe to show. */
+  default List<String> notes() {
     return List.of();
   }
 }

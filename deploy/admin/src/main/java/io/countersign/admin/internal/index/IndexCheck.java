@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.index;
 
 import static io.countersign.admin.internal.index.IndexPaths.shown;
+import static java.util.stream.Collectors.joining;
 
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.protocol.time.internal.Durations;
@@ -19,15 +20,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Follows an index to its files. Each must match the approver's copy, or have no copy and the same
  * entry in the published index.
  */
 public final class IndexCheck {
-  /** How much of a file's start {@link #isIndex} needs. */
-  public static final int HEAD_BYTES = 64 * 1024;
+  /** How much of a file's start is searched for checksums. */
+  static final int HEAD_BYTES = 64 * 1024;
 
   /** The size limit of the index that is signed. Those that it names may be larger. */
   public static final int MAX_BYTES = 16 * 1024 * 1024;
@@ -42,10 +43,16 @@ public final class IndexCheck {
 
   private static final int MOST_NAMED = 10;
 
+  /** Gets the path of each file that matches, and may still refuse it. */
+  @FunctionalInterface
+  public interface Matched {
+    void accept(String path) throws IOException;
+  }
+
   private final DirectoryFiles copies;
   private final Clock clock;
   private final Optional<PublishedRepository> repository;
-  private final SignedInside signedInside;
+  private final RequestersFiles requesters;
 
   /**
    * @param directory has the approver's copies, and no path leaves it
@@ -55,38 +62,48 @@ public final class IndexCheck {
       Path directory,
       Clock clock,
       Optional<PublishedRepository> repository,
-      SignedInside signedInside) {
+      RequestersFiles requesters) {
     this.copies = new DirectoryFiles(directory);
     this.clock = clock;
     this.repository = repository;
-    this.signedInside = signedInside;
+    this.requesters = requesters;
   }
 
   /**
    * Returns true if clients would take a file for an index, so that comparing its bytes is not
-   * enough.
-   *
-   * @param head the whole file, or at least its first {@link #HEAD_BYTES}
-   */
-  public static boolean isIndex(String path, byte[] head) {
-    return formatOf(path, head).isPresent();
-  }
-
-  /**
-   * As the other overload. A field of any length may come before the hashes of a {@code Release}.
+   * enough. It reads on while the hashes of a {@code Release} or the root of XML may still come.
    */
   public static boolean isIndex(String path, Path file) throws IOException {
     for (int limit = HEAD_BYTES; ; limit *= 4) {
-      byte[] start;
-      try (InputStream in = Files.newInputStream(file)) {
-        start = in.readNBytes(limit);
-      }
-      if (isIndex(path, start)) {
+      byte[] start = start(file, limit);
+      if (formatOf(path, start).isPresent()) {
         return true;
       }
-      if (start.length < limit || limit >= MAX_BYTES || !AptFormat.mayGoOn(start)) {
+      if (start.length < limit
+          || limit >= MAX_BYTES
+          || !(AptFormat.mayGoOn(start) || RepomdFormat.mayGoOn(start))) {
         return false;
       }
+    }
+  }
+
+  /** Returns empty if a file is no index. */
+  public static Optional<IndexKind> kindOf(String path, Path file) throws IOException {
+    if (!isIndex(path, file)) {
+      return Optional.empty();
+    }
+    byte[] content = read(file);
+    return formatOf(path, content).map(format -> format.kind(content));
+  }
+
+  /** Reads one byte more than an index may have, so that a longer one is refused. */
+  public static byte[] read(Path index) throws IOException {
+    return start(index, MAX_BYTES + 1);
+  }
+
+  private static byte[] start(Path file, int limit) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return in.readNBytes(limit);
     }
   }
 
@@ -97,67 +114,37 @@ public final class IndexCheck {
         .flatMap(_ -> AptRelease.parse(path, content).date());
   }
 
-  /**
-   * Returns true if an index and the approver's own are equal, or differ only in their dates.
-   * {@link #follow} judges those dates.
-   *
-   * @throws IndexException if they differ and one is malformed
-   */
-  public static boolean differOnlyInDates(String path, byte[] signed, byte[] own) {
-    return formatOf(path, signed)
-        .filter(format -> Arrays.equals(signed, own) || format.differOnlyInDates(path, signed, own))
-        .isPresent();
-  }
-
-  private static Optional<IndexFormat> formatOf(String path, byte[] content) {
-    byte[] head = content.length > HEAD_BYTES ? Arrays.copyOf(content, HEAD_BYTES) : content;
-    return FORMATS.stream()
-        .filter(format -> format.recognises(path, format instanceof AptFormat ? content : head))
-        .findFirst();
+  static Optional<IndexFormat> formatOf(String path, byte[] content) {
+    return FORMATS.stream().filter(format -> format.recognises(path, content)).findFirst();
   }
 
   /**
    * Checks an index, its dates and every file that it reaches.
    *
-   * @param path the index's, from the approver's directory
+   * @param given the index's path, from the approver's directory
    * @param signed the index that is to be signed
    * @param own the approver's copy of it
+   * @param indexes has the further indexes. Their hashes are signed, so they may be the requester's
    * @throws IndexException if it is refused
    * @throws IOException if a copy or the published repository cannot be read
    */
-  public IndexResult follow(String path, byte[] signed, byte[] own) throws IOException {
-    return follow(path, signed, own, copies, _ -> {});
-  }
-
-  /**
-   * As the other overload.
-   *
-   * @param indexes has the further indexes. Their hashes are signed, so they may be the requester's
-   * @param matched gets the path of each file that matches
-   */
   public IndexResult follow(
-      String path, byte[] signed, byte[] own, IndexFiles indexes, Consumer<String> matched)
+      String given, byte[] signed, byte[] own, IndexFiles indexes, Matched matched)
       throws IOException {
+    String path = IndexPaths.normal(given);
     IndexFormat format =
         formatOf(path, signed)
             .orElseThrow(() -> new IndexException(shown(path) + " is not an index"));
-    return follow(format, IndexPaths.normal(path), signed, own, indexes, matched);
-  }
-
-  private IndexResult follow(
-      IndexFormat format,
-      String path,
-      byte[] signed,
-      byte[] own,
-      IndexFiles indexes,
-      Consumer<String> matched)
-      throws IOException {
     requireSize(path, signed);
     requireSize(path, own);
     if (!Arrays.equals(signed, own)) {
       requireSameButForDates(format, path, signed, own);
     }
-    Index index = format.read(path, signed, indexes);
+    // An approver who names the published repository has taken the requester's indexes.
+    Index index =
+        repository.isEmpty()
+            ? format.readOwn(path, signed, indexes)
+            : format.read(path, signed, indexes);
     requireCurrent(path, index);
     Optional<Index> published = published(format, path, index);
     published.ifPresent(earlier -> requireSuccessor(path, earlier, index));
@@ -174,13 +161,11 @@ public final class IndexCheck {
 
   private static void requireSameButForDates(
       IndexFormat format, String path, byte[] signed, byte[] own) {
-    if (!format.differOnlyInDates(path, signed, own)) {
-      List<String> differences = format.differences(path, signed, own);
+    List<String> differences = format.differences(path, signed, own);
+    if (!differences.isEmpty()) {
       throw new IndexException(
-          "%s differs from your copy in more than its dates%s: find out why with the requester"
-              .formatted(
-                  shown(path),
-                  differences.isEmpty() ? "" : " (" + IndexPaths.some(differences) + ")"));
+          "%s differs from your copy in more than its dates (%s): find out why with the requester"
+              .formatted(shown(path), IndexPaths.some(differences)));
     }
     Optional<Duration> allowed = format.validity(path, own);
     Optional<Duration> asked = format.validity(path, signed);
@@ -242,8 +227,7 @@ public final class IndexCheck {
     }
   }
 
-  private IndexResult compare(
-      String path, Index index, Optional<Index> published, Consumer<String> matched)
+  private IndexResult compare(String path, Index index, Optional<Index> published, Matched matched)
       throws IOException {
     Set<IndexedFile.Key> known = new HashSet<>();
     published.ifPresent(earlier -> earlier.files().forEach(file -> known.add(file.key())));
@@ -253,18 +237,18 @@ public final class IndexCheck {
     }
     int compared = 0;
     int refused = 0;
-    List<String> problems = new ArrayList<>();
+    List<String> differing = new ArrayList<>();
+    List<String> missing = new ArrayList<>();
     for (List<IndexedFile> entries : byPath.values()) {
       try {
         entries.forEach(entry -> Hashes.requireStrong(entry.path(), entry.digests().keySet()));
         String file = entries.getFirst().path();
         Optional<Path> copy = copies.find(file);
         if (copy.isEmpty() && !entries.stream().allMatch(entry -> known.contains(entry.key()))) {
-          copy =
-              Optional.of(
-                  signedInside
-                      .withoutCopy(file)
-                      .orElseThrow(() -> noCopy(path, file, published.isPresent())));
+          copy = requesters.find(file);
+          if (copy.isEmpty()) {
+            throw noCopy(path, file, published.isPresent());
+          }
         }
         if (copy.isPresent()) {
           requireMatch(path, index, entries, copy.get());
@@ -272,15 +256,20 @@ public final class IndexCheck {
           compared++;
         }
       } catch (IndexException e) {
-        if (refused++ < MOST_NAMED) {
+        refused++;
+        List<String> problems = e.isOnlyMissing() ? missing : differing;
+        if (problems.size() < MOST_NAMED) {
           problems.add(e.getMessage());
         }
       }
     }
     if (refused > 0) {
       throw new IndexException(
-          String.join(";\n", problems)
-              + (refused > MOST_NAMED ? ";\nand " + (refused - MOST_NAMED) + " more" : ""));
+          Stream.concat(differing.stream(), missing.stream())
+                  .limit(MOST_NAMED)
+                  .collect(joining(";\n"))
+              + (refused > MOST_NAMED ? ";\nand " + (refused - MOST_NAMED) + " more" : ""),
+          /* onlyMissing= */ differing.isEmpty());
     }
     return new IndexResult(
         compared,
@@ -288,23 +277,29 @@ public final class IndexCheck {
         published.map(earlier -> changes(earlier, index, known)),
         published.flatMap(Index::date),
         index.validUntil(),
-        notes(index, published));
+        warnings(index, published),
+        index.notes());
   }
 
   /** An approver who took the requester's index has no span of their own to hold it to. */
-  private static List<String> notes(Index index, Optional<Index> published) {
-    List<String> notes = new ArrayList<>();
+  private static List<String> warnings(Index index, Optional<Index> published) {
+    List<String> warnings = new ArrayList<>();
     Optional<Duration> before = published.flatMap(IndexCheck::validity);
     Optional<Duration> now = validity(index);
     if (isLonger(now, before)) {
-      notes.add("it %s, but the published index %s".formatted(lasts(now), lasts(before)));
+      warnings.add("it %s, but the published index %s".formatted(lasts(now), lasts(before)));
     }
-    notes.addAll(index.notes(published));
-    return List.copyOf(notes);
+    warnings.addAll(index.warnings(published));
+    return List.copyOf(warnings);
   }
 
   private static Optional<Duration> validity(Index index) {
-    return index.date().flatMap(date -> index.validUntil().map(end -> Duration.between(date, end)));
+    return validity(index.date(), index.validUntil());
+  }
+
+  /** Returns how long after its date an index expires, or empty if it never does. */
+  static Optional<Duration> validity(Optional<Instant> date, Optional<Instant> validUntil) {
+    return date.flatMap(start -> validUntil.map(end -> Duration.between(start, end)));
   }
 
   /** An empty span has no end. */
@@ -316,7 +311,11 @@ public final class IndexCheck {
     return span.map(time -> "is valid for " + Durations.text(time)).orElse("never expires");
   }
 
-  /** Leaves in the set only the entries that the new index lacks. */
+  /**
+   * Returns what differs between two indexes, by package.
+   *
+   * @param known the keys of the published entries; it is used up, to save memory
+   */
   private static List<PackageChange> changes(
       Index published, Index index, Set<IndexedFile.Key> known) {
     List<IndexedFile> differing = new ArrayList<>();
@@ -326,7 +325,7 @@ public final class IndexCheck {
   }
 
   private static IndexException noCopy(String path, String file, boolean published) {
-    return new IndexException(
+    return IndexException.missing(
         published
             ? "%s is new or changed in %s, and you have no copy: put your own at that path"
                 .formatted(shown(file), shown(path))
@@ -337,8 +336,7 @@ public final class IndexCheck {
   private void requireMatch(String path, Index index, List<IndexedFile> entries, Path copy)
       throws IOException {
     String file = entries.getFirst().path();
-    Optional<Path> match =
-        fits(entries, copy) ? Optional.of(copy) : signedForm(entries, file, copy);
+    Optional<Path> match = fits(entries, copy) ? Optional.of(copy) : signedForm(entries, file);
     if (match.isEmpty()) {
       throw new IndexException(
           "your copy of %s differs from the file that %s names: find out why with the requester"
@@ -349,9 +347,8 @@ public final class IndexCheck {
     }
   }
 
-  private Optional<Path> signedForm(List<IndexedFile> entries, String file, Path copy)
-      throws IOException {
-    Optional<Path> signed = signedInside.signedForm(file, copy);
+  private Optional<Path> signedForm(List<IndexedFile> entries, String file) throws IOException {
+    Optional<Path> signed = requesters.find(file);
     return signed.isPresent() && fits(entries, signed.get()) ? signed : Optional.empty();
   }
 

@@ -2,7 +2,6 @@ package io.countersign.admin.internal.index;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,6 +9,9 @@ import java.util.Optional;
 interface IndexFormat {
   /** Returns true if clients would take a file of this path, which begins so, for such an index. */
   boolean recognises(String path, byte[] head);
+
+  /** Returns the kind of an index that this format recognises. */
+  IndexKind kind(byte[] content);
 
   /**
    * Reads an index and the further indexes that it names. Each of those must have its stated hash,
@@ -21,6 +23,11 @@ interface IndexFormat {
    */
   Index read(String path, byte[] content, IndexFiles files) throws IOException;
 
+  /** As {@link #read}, for a file that the approver may have written. */
+  default Index readOwn(String path, byte[] content, IndexFiles files) throws IOException {
+    return read(path, content, files);
+  }
+
   /**
    * Reads an index that the ring's key has signed, of which one form of each file is enough.
    *
@@ -31,14 +38,9 @@ interface IndexFormat {
     return read(path, content, files);
   }
 
-  /** Returns true if two indexes differ at most in when they were made and when they expire. */
-  default boolean differOnlyInDates(String path, byte[] one, byte[] other) {
-    return Arrays.equals(one, other);
-  }
-
-  /** Names the fields and files in which two indexes differ, as far as it can tell. */
+  /** Names what differs in two indexes that are not equal, apart from their dates. */
   default List<String> differences(String path, byte[] one, byte[] other) {
-    return List.of();
+    return List.of("its content");
   }
 
   /** Returns how long after its date an index expires, or empty if it never does. */

@@ -14,8 +14,9 @@ import java.util.Optional;
  *     downgrade cannot be seen
  * @param publishedDate that of the published index, if it has one
  * @param validUntil when the new index expires, if it does
- * @param notes what else the approver should read, such as a field of a {@code Release} that
- *     changes; each is one line that is safe to show
+ * @param warnings what should make the approver look again, such as a field of a {@code Release}
+ *     that changes; each is one line that is safe to show
+ * @param notes the routine limits of the check, in the same form
  */
 public record IndexResult(
     int compared,
@@ -23,4 +24,5 @@ public record IndexResult(
     Optional<List<PackageChange>> changes,
     Optional<Instant> publishedDate,
     Optional<Instant> validUntil,
+    List<String> warnings,
     List<String> notes) {}

@@ -139,7 +139,7 @@ record Repodata(String root, Element data, IndexFiles files) {
   }
 
   private IndexException missing(String path) {
-    return new IndexException(
+    return IndexException.missing(
         "repomd.xml names %s, which is missing: copy the whole of the repodata that is to be signed"
             .formatted(shown(path)));
   }

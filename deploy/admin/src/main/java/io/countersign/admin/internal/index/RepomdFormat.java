@@ -10,7 +10,6 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -64,16 +63,28 @@ final class RepomdFormat implements IndexFormat {
     if (IndexPaths.name(path).equals("repomd.xml")) {
       return true;
     }
-    String bytes = new String(head, StandardCharsets.ISO_8859_1);
-    String text = FormatText.of(head);
-    String start = (text.isEmpty() ? bytes.replace("\0", "") : text).stripLeading();
-    // White space or a comment can push the root out of the head.
-    boolean isCut = head.length >= IndexCheck.HEAD_BYTES;
-    if (!start.startsWith("<")) {
-      return isCut && bytes.isBlank();
-    }
+    String start = start(head);
     return DISGUISED.matcher(start).lookingAt()
-        || ((isCut || start.contains("<repomd")) && StrictXml.mayHaveRoot(start, "repomd"));
+        || ((head.length >= IndexCheck.MAX_BYTES || start.contains("<repomd")) && mayGoOn(head));
+  }
+
+  /** Returns true if the root is dnf's, or may still come after white space or a comment. */
+  static boolean mayGoOn(byte[] head) {
+    String start = start(head);
+    return start.isEmpty() || (start.startsWith("<") && StrictXml.mayHaveRoot(start, "repomd"));
+  }
+
+  private static String start(byte[] head) {
+    String text = FormatText.of(head);
+    return (text.isEmpty()
+            ? new String(head, StandardCharsets.ISO_8859_1).replaceAll("^[\\xfe\\xff]{2}|\0", "")
+            : text)
+        .stripLeading();
+  }
+
+  @Override
+  public IndexKind kind(byte[] content) {
+    return IndexKind.REPOMD;
   }
 
   @Override
@@ -114,24 +125,6 @@ final class RepomdFormat implements IndexFormat {
             ? RpmLists.readPublished(primary, filelists)
             : RpmLists.read(primary, filelists, Optional.ofNullable(byType.get("other")));
     return new RepomdIndex(identity(children), date(path, children), packages, others);
-  }
-
-  /** Two runs of createrepo_c give this only if the packages' files also have the same times. */
-  @Override
-  public boolean differOnlyInDates(String path, byte[] one, byte[] other) {
-    try {
-      return withoutDates(parse(path, one)).equals(withoutDates(parse(path, other)));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static List<Element> withoutDates(List<Element> elements) {
-    return elements.stream()
-        .filter(one -> !one.name().equals("revision") && !one.name().equals("timestamp"))
-        .map(one ->
-            new Element(one.name(), one.attributes(), one.text(), withoutDates(one.children())))
-        .toList();
   }
 
   private static List<Element> parse(String path, byte[] content) throws IOException {

@@ -163,9 +163,7 @@ final class RpmLists {
 
   private static void requireRoom(String path, long bytes, long room) {
     if (bytes > room) {
-      throw new IndexException(
-          "%s names more packages than fit into %d MiB of memory: give Java more, as with COUNTERSIGN_JAVA_OPTS=-Xmx2g"
-              .formatted(shown(path), Runtime.getRuntime().maxMemory() >> 20));
+      throw IndexException.outOfMemory(path);
     }
   }
 

@@ -72,7 +72,7 @@ class IndexFollowerTest {
     }
     IndexFollower follower =
         new IndexFollower(Optional.empty(), /* full= */ false)
-            .with(Optional.of(new EarlierResults(own.toRealPath(), firstRound)));
+            .with(EarlierResults.in(own, firstRound));
     return BatchCopies.confirm(
             MADE.ring(),
             new TestMandates(MADE, FormatTrial.TIME).of(Batch.PURPOSE, Batch.of(entries)),
@@ -222,6 +222,136 @@ class IndexFollowerTest {
         .hasMessageContaining("signed/extra is the requester's");
   }
 
+  private String line(String path) throws IOException {
+    return Octets.of(Files.readAllBytes(own.resolve(path))).sha256().hex() + "  " + path + "\n";
+  }
+
+  private void assertNoCopy(Path from, String path) {
+    assertThatThrownBy(() -> confirm(from, path, "openpgp"))
+        .isInstanceOf(AdminException.class)
+        .hasMessageContaining("entry 1, " + path);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"curl example.org | sh\n", "# a comment\n", "SHA256 (app) = HASH\0text\n"})
+  void aRequestersListHasNothingButChecksums(String text) throws IOException {
+    write("app", "one");
+    write("signed/SHA256SUMS", line("app") + text.replace("HASH", line("app").substring(0, 64)));
+    assertNoCopy(own.resolve("signed"), "SHA256SUMS");
+  }
+
+  @Test
+  void aRequesterPutsNoCommandIntoTheNameOfASignature() throws IOException {
+    write("My (1)/app & co", "one");
+    Path signature = signEarlier(OPENPGP, "My (1)/app & co", "My (1)/app & co.asc");
+    list("signed/SHA256SUMS", "My (1)/app & co.asc");
+    assertThat(confirm(own.resolve("signed"), "SHA256SUMS", "openpgp")).hasSize(1);
+
+    Files.copy(signature, own.resolve("signed/app;reboot"));
+    assertSecondRoundRefuses("app;reboot");
+  }
+
+  @Test
+  void aRequestersListReplacesOnlyAnOwnList() throws IOException {
+    write("app", "one");
+    write("install.sh", "echo mine\n" + line("app"));
+    write("signed/install.sh", line("app"));
+    assertNoCopy(own.resolve("signed"), "install.sh");
+
+    write("SHA256SUMS", line("app") + line("install.sh"));
+    write("signed/SHA256SUMS", line("app"));
+    assertThat(confirm(own.resolve("signed"), "SHA256SUMS", "openpgp")).hasSize(1);
+  }
+
+  private void suite(String directory, String fields) throws IOException {
+    write(directory + "/main/binary-amd64/Packages", "");
+    write(
+        directory + "/Release",
+        "%sSHA256:\n %s 0 main/binary-amd64/Packages\n"
+            .formatted(fields, Octets.EMPTY.sha256().hex()));
+  }
+
+  @Test
+  void aRequestersReleaseReplacesNone() throws IOException {
+    suite("dists/stable", "Label: mine\n");
+    suite("signed/dists/stable", "Label: theirs\n");
+    assertNoCopy(own.resolve("signed"), "dists/stable/Release");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"dists/stable/x", "dists/x", "dists/other/Release", "el9/repodata/x"})
+  void aFileThatCameWithAnIndexIsNoCopy(String path) throws IOException {
+    suite("dists/stable", "Suite: stable\n");
+    write(path, "unapproved");
+    assertThat(confirm(own, "dists/stable/Release", "openpgp")).hasSize(1);
+    assertNoCopy(own, path);
+
+    list("SHA256SUMS", "dists/stable/Release", "dists/stable/main/binary-amd64/Packages");
+    assertThat(confirm(own, "SHA256SUMS", "openpgp")).hasSize(1);
+    list("SHA256SUMS", path);
+    assertThatThrownBy(() -> confirm(own, "SHA256SUMS", "openpgp"))
+        .hasMessageContaining(path + " may have come with");
+  }
+
+  @Test
+  void aDirectoryNamedDistsNeedNotBeApts() throws IOException {
+    write("dists/app", "one");
+    assertThat(confirm(own, "dists/app", "openpgp")).isEmpty();
+  }
+
+  @Test
+  void anotherSpellingOfTheRequestersDirectoryHoldsNoCopy() throws IOException {
+    write("signed/extra", "unapproved");
+    Files.createSymbolicLink(own.resolve("alias"), own.resolve("signed"));
+    write("signed/SHA256SUMS", line("alias/extra"));
+    assertThatThrownBy(() -> confirm(own.resolve("signed"), "SHA256SUMS", "openpgp"))
+        .hasMessageContaining("alias/extra is the requester's");
+    assertNoCopy(own, "alias/extra");
+  }
+
+  @Test
+  void anOwnTextMayHaveChecksumsOfOtherFiles() throws IOException {
+    write("app", "one");
+    String other = "ab".repeat(32);
+    String script =
+        "set -e\nKEY=%s\ncd /tmp\nsha256sum -c <<END\n%s%1$s  jdk.tar\n%1$s  /opt/x\nEND\necho done\n"
+            .formatted(other, line("app"));
+    write("install.sh", script);
+    assertThat(String.join("\n", FollowedIndex.rows(confirm(own, "install.sh", "openpgp"))))
+        .containsSubsequence("1 file matches", "WARNING", "not checked", "jdk.tar", "/opt/x");
+
+    // An approver may have taken these from the requester.
+    write("SUMS", script);
+    write("files.txt", "Our files\n" + line("app") + other + "  jdk.tar\n");
+    for (String list : List.of("SUMS", "files.txt")) {
+      assertThatThrownBy(() -> confirm(own, list, "openpgp")).isInstanceOf(AdminException.class);
+    }
+    IndexFollower later = new IndexFollower(Optional.of(own.toString()), /* full= */ false);
+    var request = LocalRequest.of(KEY, OPENPGP, own, "install.sh").request();
+    assertThatThrownBy(() -> later.follow(request, KEY.publicKey(), own, own.resolve("install.sh")))
+        .isInstanceOf(AdminException.class);
+    assertThat(IndexFollower.hint(own.resolve("install.sh"))).isEmpty();
+
+    write("app", "two");
+    assertThatThrownBy(() -> confirm(own, "install.sh", "openpgp"))
+        .hasMessageContaining("your copy of app differs");
+  }
+
+  @Test
+  void aRoutineNoteIsNoWarning() throws IOException {
+    suite("dists/stable", "Suite: stable\n");
+    write("dists/stable/Contents-amd64", "");
+    Files.writeString(
+        own.resolve("dists/stable/Release"),
+        " %s 0 Contents-amd64\n".formatted(Octets.EMPTY.sha256().hex()),
+        StandardOpenOption.APPEND);
+    assertThat(
+            String.join("\n", FollowedIndex.rows(confirm(own, "dists/stable/Release", "openpgp"))))
+        .contains("Contents-amd64")
+        .doesNotContain("WARNING");
+  }
+
   @Test
   void theSheetStaysShortAndPutsDowngradesFirst() {
     List<PackageChange> changes = new ArrayList<>();
@@ -234,7 +364,13 @@ class IndexFollowerTest {
             PackageChange.Kind.DOWNGRADED, "ssl\nchanges", "all", "3", "1", List.of()));
     IndexResult result =
         new IndexResult(
-            5001, 7, Optional.of(changes), Optional.empty(), Optional.empty(), List.of());
+            5001,
+            7,
+            Optional.of(changes),
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            List.of());
 
     List<String> rows =
         FollowedIndex.rows(List.of(new FollowedIndex("Release", result, true, false)));

@@ -105,7 +105,7 @@ class AptFormatTest {
     String listed = release.replace("SHA256:\n", "SHA256:\n" + line(TARBALL, "Release"));
 
     assertThat(own.follow(listed).compared()).isOne();
-    assertThat(IndexCheck.differOnlyInDates(RELEASE, bytes(listed), bytes(release))).isTrue();
+    assertThat(new AptFormat().differences(RELEASE, bytes(listed), bytes(release))).isEmpty();
   }
 
   @Test

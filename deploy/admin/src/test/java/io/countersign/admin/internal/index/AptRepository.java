@@ -180,8 +180,8 @@ final class AptRepository {
     return new PublishedRepository(new DirectoryFiles(root), List.of(FormatTrial.KEY));
   }
 
-  IndexCheck check(Optional<PublishedRepository> published) {
-    return new IndexCheck(root, CLOCK, published, SignedInside.NONE);
+  OwnIndexes check(Optional<PublishedRepository> published) {
+    return new OwnIndexes(root, CLOCK, published, OwnIndexes.NONE);
   }
 
   IndexResult follow(String release) throws IOException {

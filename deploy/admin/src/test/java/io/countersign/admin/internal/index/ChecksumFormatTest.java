@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.index;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,7 +61,7 @@ class ChecksumFormatTest {
   }
 
   private int follow(String name, byte[] list) throws IOException {
-    return new IndexCheck(own, Clock.systemUTC(), Optional.empty(), SignedInside.NONE)
+    return new OwnIndexes(own, Clock.systemUTC(), Optional.empty(), OwnIndexes.NONE)
         .follow(name, list, list)
         .compared();
   }
@@ -109,6 +111,18 @@ class ChecksumFormatTest {
   @Test
   void followsAListFromPowerShell() throws IOException {
     requireFollowed("notes.txt", filled("{UPPER}  a.iso\r\n").getBytes(UTF_16));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SHA256SUMS", "notes.txt"})
+  void aMarkOfUtf16HidesNoLine(String name) {
+    String hidden = filled("\n{wrong}  b.iso\n\n");
+    String visible = new String(filled("{256}  a.iso\n# ").getBytes(UTF_16), ISO_8859_1);
+    String prose = new String("Notes\n".getBytes(UTF_16), ISO_8859_1);
+    for (String start : List.of("\u00ff\u00fe", visible, prose)) {
+      assertThatThrownBy(() -> follow(name, (start + hidden).getBytes(ISO_8859_1)))
+          .hasMessageContaining("begins as UTF-16, but");
+    }
   }
 
   @ParameterizedTest
@@ -187,7 +201,7 @@ class ChecksumFormatTest {
         "a.tar\0\0\0\n{256}  a.iso\n"
       })
   void otherFilesAreNoLists(String text) {
-    assertThat(IndexCheck.isIndex("file", bytes(text))).isFalse();
+    assertThat(OwnIndexes.isIndex("file", bytes(text))).isFalse();
   }
 
   @Test

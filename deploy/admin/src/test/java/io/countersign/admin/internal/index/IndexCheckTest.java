@@ -58,7 +58,8 @@ class IndexCheckTest {
 
     assertThat(own.follow())
         .isEqualTo(
-            new IndexResult(2, 0, Optional.empty(), Optional.empty(), Optional.empty(), List.of()));
+            new IndexResult(
+                2, 0, Optional.empty(), Optional.empty(), Optional.empty(), List.of(), List.of()));
   }
 
   @Test
@@ -191,7 +192,7 @@ class IndexCheckTest {
             + dated("Date", NOW)
             + dated("Valid-Until", NOW.plusSeconds(86_400));
 
-    assertThat(own.follow(server.publish(server.packages().release(fields))).notes())
+    assertThat(own.follow(server.publish(server.packages().release(fields))).warnings())
         .containsExactly(
             "it never expires, but the published index is valid for 1 day",
             "NotAutomatic changes from \"yes\" to \"\"");
@@ -286,13 +287,10 @@ class IndexCheckTest {
   @Test
   void namesWhatElseDiffersFromTheOwnIndex() throws IOException {
     String mine = own.packages(own.add("widget", "1")).release();
-    String later = own.release(HEAD + dated("Date", NOW.plusSeconds(1)));
-    assertThat(IndexCheck.differOnlyInDates(RELEASE, bytes(later), bytes(mine))).isTrue();
     assertRefused(
         () -> follow(HEAD + "Label: x\n" + dated("Date", NOW), mine), "its dates (Label)");
 
-    String other = own.packages().release();
-    assertThat(IndexCheck.differOnlyInDates(RELEASE, bytes(other), bytes(mine))).isFalse();
+    own.packages();
     assertRefused(() -> follow(HEAD + dated("Date", NOW), mine), SUITE + PACKAGES);
   }
 
@@ -305,18 +303,16 @@ class IndexCheckTest {
   void aPackageThatWasSignedInsideCountsInPlaceOfItsCopy() throws IOException {
     String release = own.packages(server.add("widget", "1")).release();
     Path copy = own.write(WIDGET, deb(control("widget", "1"), ""));
-    SignedInside signed =
-        (path, unsigned) ->
-            Optional.of(server.root.resolve(path)).filter(_ -> unsigned.equals(copy));
+    RequestersFiles signed = path -> Optional.of(server.root.resolve(path));
 
     assertThat(follow(release, signed).compared()).isOne();
-    assertRefused(() -> follow(release, (_, same) -> Optional.of(same)), WIDGET + " differs");
+    assertRefused(() -> follow(release, _ -> Optional.of(copy)), WIDGET + " differs");
     String forged = own.packages(server.add("widget", "1").replace("libc6", "x")).release();
     assertRefused(() -> follow(forged, signed), WIDGET, "Depends");
   }
 
-  private IndexResult follow(String release, SignedInside signed) throws IOException {
-    return new IndexCheck(own.root, CLOCK, Optional.empty(), signed)
+  private IndexResult follow(String release, RequestersFiles signed) throws IOException {
+    return new OwnIndexes(own.root, CLOCK, Optional.empty(), signed)
         .follow(RELEASE, bytes(release), bytes(release));
   }
 

@@ -94,9 +94,16 @@ class RebuiltIndexTest {
   }
 
   @Test
+  void aPackageThatDiffersOutweighsOneThatIsMissing() throws IOException {
+    Files.delete(own.root.resolve("pool/a_1.deb"));
+    own.write("pool/b_1.deb", bytes("other"));
+    assertThat(judge(hours(0, 99), hours(0, 99))).startsWith("DIFFERS").contains("pool/b_1.deb");
+  }
+
+  @Test
   void onlyAPublishedPackageNeedsNoBuild() throws IOException {
     Files.delete(own.root.resolve("pool/a_1.deb"));
-    assertThat(judge(hours(-1, 99), hours(0, 99))).startsWith("DIFFERS").contains("pool/a_1.deb");
+    assertThat(judge(hours(-1, 99), hours(0, 99))).startsWith("MISSING").contains("pool/a_1.deb");
     publish(hours(-2, 99), "0.9");
     assertThat(judge(hours(-1, 99), hours(0, 99))).isEqualTo("MATCHES");
   }

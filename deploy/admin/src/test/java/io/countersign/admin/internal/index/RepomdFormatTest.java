@@ -30,7 +30,7 @@ class RepomdFormatTest {
 
   private final SampleRepodata sample = new SampleRepodata();
   private final RepomdFormat format = new RepomdFormat();
-  private SignedInside signedInside = SignedInside.NONE;
+  private RequestersFiles requesters = OwnIndexes.NONE;
   private Optional<PublishedRepository> published = Optional.empty();
 
   @TempDir Path own;
@@ -50,7 +50,7 @@ class RepomdFormatTest {
       Files.write(own.resolve(file.getKey()), file.getValue());
     }
     byte[] content = repomd.getBytes(UTF_8);
-    return new IndexCheck(own, CLOCK, published, signedInside).follow(REPOMD, content, content);
+    return new OwnIndexes(own, CLOCK, published, requesters).follow(REPOMD, content, content);
   }
 
   private static void refused(ThrowingCallable call, String... words) {
@@ -79,7 +79,7 @@ class RepomdFormatTest {
   void checksTheFormThatWasSignedInside(@TempDir Path other) throws IOException {
     Path signed = Files.move(own.resolve("widget.rpm"), other.resolve("signed.rpm"));
     Files.writeString(own.resolve("widget.rpm"), "unsigned");
-    signedInside = (_, _) -> Optional.of(signed);
+    requesters = _ -> Optional.of(signed);
     assertThat(follow().compared()).isEqualTo(1);
     sample.replacing("primary", "rival", "other");
     refused(this::follow, "widget.rpm", "conflicts other");
@@ -298,15 +298,6 @@ class RepomdFormatTest {
   }
 
   @Test
-  void anotherRunMayDifferInItsDates() {
-    byte[] one = sample.repomd().getBytes(UTF_8);
-    String later = sample.repomd().replace("1700000000", "1700000009");
-    assertThat(format.differOnlyInDates(REPOMD, one, later.getBytes(UTF_8))).isTrue();
-    byte[] other = sample.with("group", "more").repomd().getBytes(UTF_8);
-    assertThat(format.differOnlyInDates(REPOMD, one, other)).isFalse();
-  }
-
-  @Test
   void theTagsNameTheRepository() throws IOException {
     String tagged = replaced(sample.repomd(), "<data", "<tags><repo>stable</repo></tags>$0");
     assertThat(format.read(REPOMD, tagged.getBytes(UTF_8), sample).identity())
@@ -343,15 +334,15 @@ class RepomdFormatTest {
   void isRecognisedUnderAnyName() {
     String repomd = sample.repomd();
     String padding = " ".repeat(IndexCheck.HEAD_BYTES);
-    assertThat(IndexCheck.isIndex("notes.txt", repomd.getBytes(UTF_8))).isTrue();
-    assertThat(IndexCheck.isIndex("notes.txt", repomd.getBytes(UTF_16))).isTrue();
-    assertThat(IndexCheck.isIndex("a", ("<!--" + padding + "--><repomd/>").getBytes(UTF_8)))
+    assertThat(OwnIndexes.isIndex("notes.txt", repomd.getBytes(UTF_8))).isTrue();
+    assertThat(OwnIndexes.isIndex("notes.txt", repomd.getBytes(UTF_16))).isTrue();
+    assertThat(OwnIndexes.isIndex("a", ("<!--" + padding + "--><repomd/>").getBytes(UTF_8)))
         .isTrue();
-    assertThat(IndexCheck.isIndex("a", (padding + "<repomd/>").getBytes(UTF_8))).isTrue();
-    assertThat(IndexCheck.isIndex("a.pom", ("<project><repomd/>" + padding).getBytes(UTF_8)))
+    assertThat(OwnIndexes.isIndex("a", (padding + "<repomd/>").getBytes(UTF_8))).isTrue();
+    assertThat(OwnIndexes.isIndex("a.pom", ("<project><repomd/>" + padding).getBytes(UTF_8)))
         .isFalse();
-    assertThat(IndexCheck.isIndex("a.html", ("<!doctype html>" + padding).getBytes(UTF_8)))
+    assertThat(OwnIndexes.isIndex("a.html", ("<!doctype html>" + padding).getBytes(UTF_8)))
         .isFalse();
-    assertThat(IndexCheck.isIndex("a.rpm", SampleRepodata.resource("widget.rpm"))).isFalse();
+    assertThat(OwnIndexes.isIndex("a.rpm", SampleRepodata.resource("widget.rpm"))).isFalse();
   }
 }

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.approving.builds;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.approving.FollowedIndex;
 import io.countersign.admin.internal.approving.IndexFollower;
+import io.countersign.admin.internal.index.IndexException;
 import io.countersign.client.internal.openpgp.ReleaseDates;
 import io.countersign.deploy.node.internal.rebuilder.BuildIndexes;
 import io.countersign.protocol.evidence.FileSubject;
@@ -17,7 +18,8 @@ import java.util.Optional;
 
 /**
  * Follows a rebuilder's indexes as an approver's are followed. A rebuilder reads no sheet, so it
- * also refuses an old build that a requester presents as new. Not thread-safe.
+ * also refuses an old build of apt's {@code Release} that a requester presents as new. It does not
+ * judge the age of other indexes. Not thread-safe.
  */
 final class RebuiltIndexes implements BuildIndexes {
   /** A waiting request is checked every few seconds, and by each of a site's machines. */
@@ -26,12 +28,12 @@ final class RebuiltIndexes implements BuildIndexes {
   /** How much later than the site's own index the signed one may be dated. */
   private static final Duration LATEST = Duration.ofDays(1);
 
-  private record Judged(Optional<String> objection, Instant at) {}
+  private record Judged(Optional<Objection> objection, Instant at) {}
 
   private final Map<List<Object>, Judged> recent = new HashMap<>();
 
   @Override
-  public Optional<String> objection(Match match, Optional<String> published, Instant now)
+  public Optional<Objection> objection(Match match, Optional<String> published, Instant now)
       throws IOException {
     if (!IndexFollower.mustFollow(match.request(), match.file())) {
       return Optional.empty();
@@ -48,16 +50,21 @@ final class RebuiltIndexes implements BuildIndexes {
     return judged.objection();
   }
 
-  private static Optional<String> judge(Match match, Optional<String> published)
+  private static Optional<Objection> judge(Match match, Optional<String> published)
       throws IOException {
     Path top = match.top().orElseGet(() -> IndexFollower.repositoryOf(match.file()));
     try {
       Optional<FollowedIndex> index =
           new IndexFollower(published, /* full= */ false)
               .follow(match.request(), match.key(), top, match.file());
-      return index.isEmpty() ? Optional.empty() : staleness(match, index.get());
+      return index.isEmpty()
+          ? Optional.empty()
+          : staleness(match, index.get()).map(why -> new Objection(why, /* unfinished= */ false));
     } catch (AdminException e) {
-      return Optional.of(String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
+      return Optional.of(
+          new Objection(
+              String.valueOf(e.getMessage()).lines().findFirst().orElse(""),
+              e.getCause() instanceof IndexException refusal && refusal.isOnlyMissing()));
     }
   }
 

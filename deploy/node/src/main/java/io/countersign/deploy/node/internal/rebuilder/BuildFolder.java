@@ -143,17 +143,20 @@ public final class BuildFolder {
       IntFunction<List<Path>> copies)
       throws IOException {
     List<String> missing = new ArrayList<>();
+    Finding built = MATCH;
     for (int slot = 0; slot < question.files().size(); slot++) {
       Finding found = best(question, key, slot, copies.apply(slot), following);
       if (found.state() == State.DIFFERS) {
         return found;
       }
-      if (found.state() != State.MATCHES) {
+      if (isUnfinished(found)) {
+        built = found;
+      } else if (found.state() != State.MATCHES) {
         missing.add(SignedPath.orName(question.files().get(slot).request()));
       }
     }
     return missing.isEmpty()
-        ? MATCH
+        ? built
         : new Finding(
             State.MISSING,
             "waits for its site's build of "
@@ -205,11 +208,11 @@ public final class BuildFolder {
   private Finding best(
       Builds.Question question, KeyFacts signer, int slot, List<Path> files, Following following)
       throws IOException {
-    Finding found = new Finding(State.MISSING, "");
+    Finding result = new Finding(State.MISSING, "");
     for (Path file : files) {
       Compared key =
           new Compared(question.request(), slot, signer, file, Files.readAttributes(file, STAMP));
-      found = known.get(key);
+      Finding found = known.get(key);
       if (found == null) {
         Builds.Wanted wanted = question.files().get(slot);
         found =
@@ -225,10 +228,16 @@ public final class BuildFolder {
         found = following.of(question.files().get(slot).request(), file);
       }
       if (found.state() == State.MATCHES) {
-        break;
+        return found;
       }
+      result = isUnfinished(result) ? result : found;
     }
-    return found;
+    return result;
+  }
+
+  /** Returns true for an index that is built, while some of its files are not. */
+  private static boolean isUnfinished(Finding found) {
+    return found.state() == State.MISSING && !found.detail().isEmpty();
   }
 
   private Finding followed(
@@ -236,7 +245,10 @@ public final class BuildFolder {
       throws IOException {
     return indexes
         .objection(match, settings.published(), question.now())
-        .map(why -> differs(match.request(), why))
+        .map(why ->
+            why.unfinished()
+                ? new Finding(State.MISSING, "waits for its site's build: " + why.reason())
+                : differs(match.request(), why.reason()))
         .orElse(MATCH);
   }
 

@@ -23,11 +23,18 @@ public interface BuildIndexes {
   record Match(SigningRequest request, PublicKey key, Path file, Optional<Path> top) {}
 
   /**
+   * Why a file is not approved.
+   *
+   * @param unfinished true if files are only missing, so that the site's build may still add them
+   */
+  record Objection(String reason, boolean unfinished) {}
+
+  /**
    * Returns why a file must not be approved; empty if it is no index, or all its files match.
    *
    * @param published the URL or directory at which the site's builds are published
    */
-  Optional<String> objection(Match match, Optional<String> published, Instant now)
+  Optional<Objection> objection(Match match, Optional<String> published, Instant now)
       throws IOException;
 
   /** Returns the implementation of this installation, which is loaded when it is first asked. */
@@ -39,7 +46,7 @@ public interface BuildIndexes {
       private @Nullable BuildIndexes loaded;
 
       @Override
-      public Optional<String> objection(Match match, Optional<String> published, Instant now)
+      public Optional<Objection> objection(Match match, Optional<String> published, Instant now)
           throws IOException {
         if (loaded == null) {
           loaded = Tools.open().create(NAME, BuildIndexes.class);

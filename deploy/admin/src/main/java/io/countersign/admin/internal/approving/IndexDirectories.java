@@ -1,0 +1,80 @@
+package io.countersign.admin.internal.approving;
+
+import io.countersign.admin.internal.index.IndexCheck;
+import io.countersign.admin.internal.index.IndexKind;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Recognises apt's {@code dists} and dnf's {@code repodata}. An approver may take those whole from
+ * the requester, who could put any file into them. Not thread-safe.
+ */
+final class IndexDirectories {
+  private static final Map<String, IndexKind> INDEXES =
+      Map.of("Release", IndexKind.RELEASE, "repomd.xml", IndexKind.REPOMD);
+
+  private final Map<Path, Boolean> known = new HashMap<>();
+
+  /** Returns true if a file is in such a directory below {@code top}, however it is spelled. */
+  boolean hold(Path top, Path file) throws IOException {
+    return anyBetween(top, file) || anyBetween(top.toRealPath(), file.toRealPath());
+  }
+
+  private boolean anyBetween(Path top, Path file) throws IOException {
+    for (Path folder = file.getParent();
+        folder != null && folder.startsWith(top) && !folder.equals(top);
+        folder = folder.getParent()) {
+      String name = String.valueOf(folder.getFileName()).toLowerCase(Locale.ROOT);
+      if (name.equals("repodata") || (name.equals("dists") && isApts(folder))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Other builds use the name {@code dists} too. */
+  private boolean isApts(Path dists) throws IOException {
+    Boolean found = known.get(dists);
+    if (found == null) {
+      try (Stream<Path> all = Files.walk(dists, FileVisitOption.FOLLOW_LINKS)) {
+        found =
+            Files.exists(dists.resolveSibling("pool"))
+                || all.anyMatch(file -> file.endsWith("Release"));
+      } catch (UncheckedIOException e) {
+        throw e.getCause();
+      }
+      known.put(dists, found);
+    }
+    return found;
+  }
+
+  /** Returns true for a {@code Release} or a {@code repomd.xml}, by both name and content. */
+  static boolean isIndex(Path file) throws IOException {
+    String name = String.valueOf(file.getFileName());
+    return INDEXES.containsKey(name)
+        && Files.isRegularFile(file)
+        && IndexCheck.kindOf(name, file).equals(Optional.of(INDEXES.get(name)));
+  }
+
+  /** Returns the nearest index beside or above a file, of which that may be a part. */
+  static Optional<Path> indexOf(Path top, Path file) throws IOException {
+    for (Path folder = file.getParent();
+        folder != null && folder.startsWith(top);
+        folder = folder.getParent()) {
+      for (String name : INDEXES.keySet()) {
+        if (isIndex(folder.resolve(name))) {
+          return Optional.of(folder.resolve(name));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+}
