@@ -7,7 +7,6 @@ import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
-import io.countersign.deploy.review.internal.documents.ChecksumList;
 import io.countersign.deploy.review.internal.documents.CopyComparison;
 import io.countersign.deploy.review.internal.documents.ReleaseGroup;
 import io.countersign.protocol.evidence.EvidenceException;

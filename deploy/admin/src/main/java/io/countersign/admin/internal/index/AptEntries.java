@@ -61,7 +61,7 @@ final class AptEntries {
   }
 
   private IndexedFile indexed(
-      ListedFile file, String directory, Optional<PackageName> name, Octets entry) {
+      AptFile file, String directory, Optional<PackageName> name, Octets entry) {
     return new IndexedFile(
         release.packagePath(utf8(directory + file.name())),
         OptionalLong.of(file.size()),
@@ -75,7 +75,7 @@ final class AptEntries {
     return new String(bytes.getBytes(ISO_8859_1), UTF_8);
   }
 
-  private ListedFile binary(Stanza stanza) {
+  private AptFile binary(Stanza stanza) {
     Map<AptHash, String> hashes = new EnumMap<>(AptHash.class);
     for (AptHash hash : AptHash.ALL) {
       String stated = stanza.value(hash.field);
@@ -87,11 +87,11 @@ final class AptEntries {
     if (file.isEmpty()) {
       throw malformed(stanza, "has no Filename");
     }
-    return new ListedFile(file, ListedFile.size(path, stanza.value("size")), hashes);
+    return new AptFile(file, AptFile.size(path, stanza.value("size")), hashes);
   }
 
-  private Collection<ListedFile> sourceFiles(Stanza stanza) {
-    Map<String, ListedFile> files = ListedFile.in(path, stanza, hash -> hash.sourceField);
+  private Collection<AptFile> sourceFiles(Stanza stanza) {
+    Map<String, AptFile> files = AptFile.in(path, stanza, hash -> hash.sourceField);
     if (files.keySet().stream().filter(name -> name.endsWith(".dsc")).count() != 1) {
       throw malformed(stanza, "does not have exactly one .dsc");
     }

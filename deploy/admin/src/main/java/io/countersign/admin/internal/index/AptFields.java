@@ -19,8 +19,11 @@ final class AptFields {
   private static final Set<String> LOCATING =
       Set.of("filename", "size", "md5sum", "sha1", "sha256", "sha512");
 
-  /** Archives override or shorten these, and clients only show them. */
-  private static final Set<String> SHOWN =
+  /**
+   * Archives override or shorten these, so they are not compared. Clients only show them, except
+   * that apt goes by Section when it marks dependencies as installed by hand.
+   */
+  private static final Set<String> OVERRIDDEN =
       Set.of("section", "maintainer", "original-maintainer", "homepage", "bugs", "origin", "tag");
 
   /** debootstrap and tasksel install packages of these priorities unasked. */
@@ -33,7 +36,7 @@ final class AptFields {
 
   /** Returns false for the fields of an entry that no comparison needs. */
   static boolean matters(String field) {
-    return !LOCATING.contains(field) && !SHOWN.contains(field) && !isDescription(field);
+    return !LOCATING.contains(field) && !OVERRIDDEN.contains(field) && !isDescription(field);
   }
 
   static boolean isDescription(String field) {
@@ -57,15 +60,15 @@ final class AptFields {
     AptHash.ALL.forEach(hash -> apart.add(hash.sourceField));
     requireSame(path, entry, dsc, apart);
 
-    Map<String, ListedFile> stated = ListedFile.in(path, entry, hash -> hash.sourceField);
-    Map<String, ListedFile> own = ListedFile.in(path, dsc, hash -> hash.sourceField);
+    Map<String, AptFile> stated = AptFile.in(path, entry, hash -> hash.sourceField);
+    Map<String, AptFile> own = AptFile.in(path, dsc, hash -> hash.sourceField);
     stated.remove(IndexPaths.name(path));
     requireSame(
         path,
         "files",
         String.join(" ", new TreeSet<>(stated.keySet())),
         String.join(" ", new TreeSet<>(own.keySet())));
-    for (ListedFile file : own.values()) {
+    for (AptFile file : own.values()) {
       if (!file.agrees(stated.getOrDefault(file.name(), file))) {
         throw new IndexException(
             "the entry of %s has another %s than that file names: make the index again"

@@ -28,7 +28,7 @@ final class AptIndex implements Index {
   private static final long BYTES_PER_FILE = 560;
 
   /** The files of a list's entries, and the forms that it was read from. */
-  private record Entries(List<ListedFile> forms, List<IndexedFile> files) {}
+  private record Entries(List<AptFile> forms, List<IndexedFile> files) {}
 
   private final AptRelease release;
   private final Map<String, Entries> lists = new LinkedHashMap<>();
@@ -50,7 +50,7 @@ final class AptIndex implements Index {
     lists.forms().keySet().forEach(name -> AptListKind.of(release, name));
     for (var list : lists.forms().entrySet()) {
       String name = list.getKey();
-      List<ListedFile> forms = list.getValue();
+      List<AptFile> forms = list.getValue();
       AptListKind kind = AptListKind.of(release, name);
       switch (kind) {
         case PACKAGES, SOURCES ->
@@ -80,7 +80,7 @@ final class AptIndex implements Index {
     AptLists earlier = new AptLists(published, files);
     for (var list : earlier.forms().entrySet()) {
       String name = list.getKey();
-      List<ListedFile> forms = list.getValue();
+      List<AptFile> forms = list.getValue();
       Entries next = lists.getOrDefault(name, new Entries(List.of(), List.of()));
       if (forms.stream().anyMatch(next.forms()::contains)) {
         index.lists.put(name, next);
@@ -101,7 +101,7 @@ final class AptIndex implements Index {
   private void add(
       String name,
       AptListKind kind,
-      List<ListedFile> forms,
+      List<AptFile> forms,
       InputStream content,
       Map<Octets, List<IndexedFile>> known,
       @Nullable IndexFiles copies)

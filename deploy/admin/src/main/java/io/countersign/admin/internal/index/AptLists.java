@@ -2,10 +2,10 @@ package io.countersign.admin.internal.index;
 
 import static io.countersign.admin.internal.index.IndexPaths.shown;
 
+import io.countersign.admin.internal.file.FileTasks;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -39,43 +38,43 @@ final class AptLists {
 
   private final AptRelease release;
   private final IndexFiles files;
-  private final SortedMap<String, List<ListedFile>> forms = new TreeMap<>();
+  private final SortedMap<String, List<AptFile>> forms = new TreeMap<>();
   private final AtomicLong total = new AtomicLong();
 
   AptLists(AptRelease release, IndexFiles files) {
     this.release = release;
     this.files = files;
-    for (ListedFile file : release.files().values()) {
+    for (AptFile file : release.files().values()) {
       Hashes.requireStrong(release.pathOf(file.name()), file.digests().keySet());
       forms.computeIfAbsent(Unpacker.plainName(file.name()), _ -> new ArrayList<>()).add(file);
     }
     forms.values().forEach(all -> all.sort(Comparator.comparingInt(AptLists::cost)));
   }
 
-  private static int cost(ListedFile form) {
+  private static int cost(AptFile form) {
     return Unpacker.SUFFIXES.indexOf(Unpacker.suffix(form.name()));
   }
 
-  private static boolean isPlain(ListedFile form) {
+  private static boolean isPlain(AptFile form) {
     return cost(form) < 0;
   }
 
   /** Returns the forms of each file by its plain name, the quickest to read first. */
-  SortedMap<String, List<ListedFile>> forms() {
+  SortedMap<String, List<AptFile>> forms() {
     return forms;
   }
 
   /** Reads a file, and checks that all of its forms say the same. */
-  void read(List<ListedFile> all, Reader reader) throws IOException {
-    List<ListedFile> present = new ArrayList<>();
-    for (ListedFile form : all) {
+  void read(List<AptFile> all, Reader reader) throws IOException {
+    List<AptFile> present = new ArrayList<>();
+    for (AptFile form : all) {
       if (requireCopiesByHash(form) || files.has(release.pathOf(form.name()))) {
         present.add(form);
       } else if (!isPlain(form) || all.size() == 1) {
         throw missing(form);
       }
     }
-    ListedFile first = present.removeFirst();
+    AptFile first = present.removeFirst();
     // The other forms are unpacked meanwhile, because xz alone takes as long as the parsing.
     try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
       try {
@@ -85,7 +84,7 @@ final class AptLists {
                 .toList();
         Octets content = unpack(first, opened(first), all.getFirst(), reader);
         for (int i = 0; i < others.size(); i++) {
-          if (!resultOf(others.get(i)).equals(content)) {
+          if (!FileTasks.awaitRead(others.get(i)).equals(content)) {
             throw new IndexException(saysOtherwise(present.get(i), first));
           }
         }
@@ -95,28 +94,13 @@ final class AptLists {
     }
   }
 
-  private static Octets resultOf(Future<Octets> task) throws IOException {
-    try {
-      return task.get();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the check of the index was interrupted");
-    } catch (ExecutionException e) {
-      switch (e.getCause()) {
-        case IndexException refusal -> throw refusal;
-        case IOException failure -> throw failure;
-        case null, default -> throw new IllegalStateException(e.getCause());
-      }
-    }
-  }
-
-  private InputStream opened(ListedFile form) throws IOException {
+  private InputStream opened(AptFile form) throws IOException {
     return open(form).orElseThrow(() -> missing(form));
   }
 
   /** Reads one form of a file, a compressed one if it can. */
-  void readAny(List<ListedFile> all, Reader reader) throws IOException {
-    for (ListedFile form : all.stream().sorted(Comparator.comparing(AptLists::isPlain)).toList()) {
+  void readAny(List<AptFile> all, Reader reader) throws IOException {
+    for (AptFile form : all.stream().sorted(Comparator.comparing(AptLists::isPlain)).toList()) {
       Optional<InputStream> found = open(form);
       if (found.isPresent()) {
         var _ = unpack(form, found.get(), form, reader);
@@ -127,7 +111,7 @@ final class AptLists {
   }
 
   /** Prefers {@code by-hash}, which stays right while a server's files are being replaced. */
-  private Optional<InputStream> open(ListedFile form) throws IOException {
+  private Optional<InputStream> open(AptFile form) throws IOException {
     List<String> places = new ArrayList<>(List.of(release.pathOf(form.name())));
     boolean first = release.field("acquire-by-hash").equalsIgnoreCase("yes");
     form.hashes().keySet().forEach(hash -> places.add(first ? 0 : 1, byHash(form, hash)));
@@ -140,7 +124,7 @@ final class AptLists {
     return Optional.empty();
   }
 
-  private String byHash(ListedFile form, AptHash hash) {
+  private String byHash(AptFile form, AptHash hash) {
     return "%sby-hash/%s/%s"
         .formatted(
             IndexPaths.directory(release.pathOf(form.name())),
@@ -148,8 +132,11 @@ final class AptLists {
             form.hashes().get(hash));
   }
 
-  /** Checks a form at each of its places if it has several, and returns true if it has. */
-  private boolean requireCopiesByHash(ListedFile form) throws IOException {
+  /**
+   * Checks a form's copies under {@code by-hash}, and returns true if it has any. It then checks
+   * the file under the form's own name too, which {@link #open} may pass over.
+   */
+  private boolean requireCopiesByHash(AptFile form) throws IOException {
     boolean any = false;
     for (AptHash hash : form.hashes().keySet()) {
       any |= requireIfPresent(byHash(form, hash), form);
@@ -160,15 +147,14 @@ final class AptLists {
     return any;
   }
 
-  private boolean requireIfPresent(String place, ListedFile form) throws IOException {
+  private boolean requireIfPresent(String place, AptFile form) throws IOException {
     Optional<InputStream> found = files.open(place);
     if (found.isEmpty()) {
       return false;
     }
     AptHash hash = form.hashes().containsKey(AptHash.SHA256) ? AptHash.SHA256 : AptHash.SHA512;
-    ListedFile quick =
-        new ListedFile(
-            form.name(), form.size(), Map.of(hash, form.hashes().getOrDefault(hash, "")));
+    AptFile quick =
+        new AptFile(form.name(), form.size(), Map.of(hash, form.hashes().getOrDefault(hash, "")));
     try (InputStream in = quick.checking(found.get(), differs(place))) {
       in.transferTo(OutputStream.nullOutputStream());
     }
@@ -180,7 +166,7 @@ final class AptLists {
    *
    * @param plain if it is a plain form, the content must fit it
    */
-  private Octets unpack(ListedFile form, InputStream packed, ListedFile plain, Reader reader)
+  private Octets unpack(AptFile form, InputStream packed, AptFile plain, Reader reader)
       throws IOException {
     String path = release.pathOf(form.name());
     MessageDigest digest = Hashes.start(Hashes.SHA_256);
@@ -214,12 +200,12 @@ final class AptLists {
         .formatted(shown(place), shown(release.path()));
   }
 
-  private String saysOtherwise(ListedFile form, ListedFile other) {
+  private String saysOtherwise(AptFile form, AptFile other) {
     return "%s does not say the same as %s, and clients may fetch either: make both again"
         .formatted(shown(release.pathOf(form.name())), shown(release.pathOf(other.name())));
   }
 
-  private IndexException missing(ListedFile form) {
+  private IndexException missing(AptFile form) {
     return IndexException.missing(
         "%s lists %s, which is missing: put it at that path"
             .formatted(shown(release.path()), shown(release.pathOf(form.name()))));

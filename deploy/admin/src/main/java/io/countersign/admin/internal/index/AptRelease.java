@@ -31,7 +31,7 @@ record AptRelease(
     Optional<Instant> date,
     Optional<Instant> validUntil,
     Map<String, String> fields,
-    Map<String, ListedFile> files) {
+    Map<String, AptFile> files) {
   private static final String DISTS = "dists/";
 
   /** apt-ftparchive lists its own half-written output. No client looks these up in the list. */
@@ -50,9 +50,9 @@ record AptRelease(
 
   static AptRelease parse(String path, byte[] content) {
     Stanza stanza = Stanza.only(path, content);
-    Map<String, ListedFile> files = ListedFile.in(path, stanza, hash -> hash.field);
+    Map<String, AptFile> files = AptFile.in(path, stanza, hash -> hash.field);
     files.keySet().removeAll(ITSELF);
-    for (ListedFile file : files.values()) {
+    for (AptFile file : files.values()) {
       // apt looks a name up as it is written, so it would not see this file.
       if (!IndexPaths.normal(file.name()).equals(file.name())) {
         throw StanzaReader.malformed(

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
  * @param hex in lower case
  * @param name with its escapes resolved; empty for a hash alone
  */
-record ChecksumLine(Form form, String tag, String hex, String name) {
-  enum Form {
+public record ChecksumLine(Form form, String tag, String hex, String name) {
+  public enum Form {
     /** {@code SHA256 (NAME) = HASH}. */
     TAGGED,
     /** The hash, a blank, a space or a star for the mode, and the name. */
@@ -42,7 +42,7 @@ record ChecksumLine(Form form, String tag, String hex, String name) {
       Map.of(32, "MD5", 40, "SHA-1", 56, "SHA-224", 64, "SHA-256", 96, "SHA-384", 128, "SHA-512");
 
   /** Parses a line without its line feed and carriage return. */
-  static Optional<ChecksumLine> parse(String line) {
+  public static Optional<ChecksumLine> parse(String line) {
     Matcher found = UNTAGGED.matcher(line);
     if (found.matches() && BY_LENGTH.containsKey(found.group("hex").length())) {
       Form named = found.group("mode") == null ? Form.SHORT : Form.USUAL;
@@ -71,7 +71,7 @@ record ChecksumLine(Form form, String tag, String hex, String name) {
   }
 
   /** Returns Java's name of the hash function, or empty if it is unknown or has another length. */
-  Optional<String> function() {
+  public Optional<String> function() {
     String usual = BY_LENGTH.getOrDefault(hex.length(), "");
     if (tag.isEmpty() && usual.equals("SHA-512")) {
       return Optional.of(Hashes.SHA_512_OR_BLAKE2B);

@@ -103,12 +103,12 @@ final class RepomdFormat implements IndexFormat {
       throws IOException {
     List<Element> children = parse(path, content);
     String root = root(path);
-    Map<String, Repodata> byType = new LinkedHashMap<>();
+    Map<String, RepodataFile> byType = new LinkedHashMap<>();
     for (Element child : children) {
       if (child.name().equals("data")) {
-        Repodata data = new Repodata(root, child, files);
+        RepodataFile data = new RepodataFile(root, child, files);
         if (!TYPE.matcher(data.type()).matches() || byType.put(data.type(), data) != null) {
-          throw Repodata.malformed(
+          throw RepodataFile.malformed(
               path, "has a repeated or malformed type, '%s'".formatted(shown(data.type())));
         }
       }
@@ -118,8 +118,8 @@ final class RepomdFormat implements IndexFormat {
       requireCheckable(path, byType.values().stream().toList());
     }
     List<IndexedFile> others = filesWithoutPackage(List.copyOf(byType.values()));
-    Repodata primary = required(path, byType, "primary");
-    Repodata filelists = required(path, byType, "filelists");
+    RepodataFile primary = required(path, byType, "primary");
+    RepodataFile filelists = required(path, byType, "filelists");
     RpmLists packages =
         published
             ? RpmLists.readPublished(primary, filelists)
@@ -137,7 +137,7 @@ final class RepomdFormat implements IndexFormat {
         child -> {
           children.add(child);
           if (children.size() > MOST_CHILDREN) {
-            throw Repodata.malformed(path, "has more than " + MOST_CHILDREN + " entries");
+            throw RepodataFile.malformed(path, "has more than " + MOST_CHILDREN + " entries");
           }
         });
     return children;
@@ -145,17 +145,17 @@ final class RepomdFormat implements IndexFormat {
 
   private static String root(String path) {
     String directory = IndexPaths.directory(path);
-    if (!("/" + directory).endsWith("/" + Repodata.DIRECTORY)) {
+    if (!("/" + directory).endsWith("/" + RepodataFile.DIRECTORY)) {
       throw new IndexException(
           "%s may be dnf's index, whose packages are found only from repodata/repomd.xml: give the directory that has repodata and your own packages"
               .formatted(shown(path)));
     }
-    return directory.substring(0, directory.length() - Repodata.DIRECTORY.length());
+    return directory.substring(0, directory.length() - RepodataFile.DIRECTORY.length());
   }
 
-  private static Repodata required(String path, Map<String, Repodata> byType, String type) {
+  private static RepodataFile required(String path, Map<String, RepodataFile> byType, String type) {
     return Optional.ofNullable(byType.get(type))
-        .orElseThrow(() -> Repodata.malformed(path, "names no " + type + ".xml"));
+        .orElseThrow(() -> RepodataFile.malformed(path, "names no " + type + ".xml"));
   }
 
   /**
@@ -164,12 +164,12 @@ final class RepomdFormat implements IndexFormat {
    */
   private static void requireOnlyMarkup(String path, byte[] content) {
     if (!FormatText.of(content).lines().allMatch(MARKUP.asMatchPredicate())) {
-      throw Repodata.malformed(path, "has a line that does not begin with a tag");
+      throw RepodataFile.malformed(path, "has a line that does not begin with a tag");
     }
   }
 
-  private static void requireCheckable(String path, List<Repodata> all) {
-    List<Repodata> refused = all.stream().filter(data -> leftOutBy(data).isPresent()).toList();
+  private static void requireCheckable(String path, List<RepodataFile> all) {
+    List<RepodataFile> refused = all.stream().filter(data -> leftOutBy(data).isPresent()).toList();
     if (!refused.isEmpty()) {
       throw new IndexException(
           "%s names packages in a form that cannot be checked, in %s: ask for repodata from createrepo_c %s"
@@ -184,7 +184,7 @@ final class RepomdFormat implements IndexFormat {
   }
 
   /** Returns how to run createrepo_c without a file, if that cannot be checked. */
-  private static Optional<String> leftOutBy(Repodata data) {
+  private static Optional<String> leftOutBy(RepodataFile data) {
     String type = data.type();
     if (type.endsWith("_db")) {
       return Optional.of("with --no-database");
@@ -203,9 +203,9 @@ final class RepomdFormat implements IndexFormat {
    * Groups, advisories and modules change what dnf installs, and no package confirms them. So each
    * stands for a file beside {@code repodata} that has its unpacked content.
    */
-  private static List<IndexedFile> filesWithoutPackage(List<Repodata> all) throws IOException {
+  private static List<IndexedFile> filesWithoutPackage(List<RepodataFile> all) throws IOException {
     Map<String, IndexedFile> byPath = new LinkedHashMap<>();
-    for (Repodata data : all) {
+    for (RepodataFile data : all) {
       if (PACKAGE_LISTS.contains(data.type()) || leftOutBy(data).isPresent()) {
         continue;
       }
@@ -224,7 +224,7 @@ final class RepomdFormat implements IndexFormat {
               Optional.empty(),
               hash);
       if (!byPath.computeIfAbsent(own, _ -> file).equals(file)) {
-        throw Repodata.malformed(data.path(), "differs from another form of " + shown(own));
+        throw RepodataFile.malformed(data.path(), "differs from another form of " + shown(own));
       }
     }
     return List.copyOf(byPath.values());
@@ -259,7 +259,8 @@ final class RepomdFormat implements IndexFormat {
         .filter(Element::isPresent)
         .map(stamp -> {
           if (!TIMESTAMP.matcher(stamp.text()).matches()) {
-            throw Repodata.malformed(path, "has the timestamp '%s'".formatted(shown(stamp.text())));
+            throw RepodataFile.malformed(
+                path, "has the timestamp '%s'".formatted(shown(stamp.text())));
           }
           return Instant.ofEpochSecond((long) Double.parseDouble(stamp.text()));
         })

@@ -4,7 +4,7 @@ import static io.countersign.admin.internal.index.IndexPaths.shown;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.countersign.admin.internal.index.IndexedFile.PackageName;
-import io.countersign.admin.internal.index.Repodata.Checksum;
+import io.countersign.admin.internal.index.RepodataFile.Checksum;
 import io.countersign.admin.internal.index.StrictXml.Element;
 import io.countersign.admin.internal.index.StrictXml.Shape;
 import io.countersign.client.FormatException;
@@ -66,13 +66,13 @@ final class RpmEntry {
    * @param withClaims false if it will not be compared with a copy
    */
   RpmEntry(String root, String list, Element element, boolean withClaims) {
-    String location = Repodata.location(list, element);
+    String location = RepodataFile.location(list, element);
     path = root + location;
     if (IN_REPODATA.matcher(location).find()) {
       // The requester's own file would pass for the approver's copy.
-      throw Repodata.malformed(list, "has a package inside repodata, " + shown(path));
+      throw RepodataFile.malformed(list, "has a package inside repodata, " + shown(path));
     }
-    size = Repodata.number(list, element.child("size").attribute("package"));
+    size = RepodataFile.number(list, element.child("size").attribute("package"));
     checksum = Checksum.of(list, element.child("checksum"));
     name =
         new PackageName(
@@ -143,7 +143,7 @@ final class RpmEntry {
         String comparison = one.attribute("flags");
         String pre = one.attribute("pre");
         if ((comparison.isEmpty() && one.has("flags")) || pre.length() > 1) {
-          throw Repodata.malformed(list, "has a malformed dependency of " + shown(path));
+          throw RepodataFile.malformed(list, "has a malformed dependency of " + shown(path));
         }
         all.add(Integer.toString(DEPENDENCIES.indexOf(part.name())));
         all.add(one.attribute("name"));

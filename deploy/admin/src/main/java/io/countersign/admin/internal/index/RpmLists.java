@@ -2,12 +2,12 @@ package io.countersign.admin.internal.index;
 
 import static io.countersign.admin.internal.index.IndexPaths.shown;
 
+import io.countersign.admin.internal.file.FileTasks;
 import io.countersign.admin.internal.index.StrictXml.Element;
 import io.countersign.admin.internal.index.StrictXml.Shape;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,10 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The packages of {@code primary.xml}, joined with their files from {@code filelists.xml}. */
@@ -54,7 +52,7 @@ final class RpmLists {
     for (RpmEntry entry : byPath.values()) {
       Octets paths = contents.get(entry.id());
       if (paths == null) {
-        throw Repodata.malformed(filelists, "lacks " + shown(entry.path()));
+        throw RepodataFile.malformed(filelists, "lacks " + shown(entry.path()));
       }
       files.add(entry.file(paths));
     }
@@ -63,19 +61,22 @@ final class RpmLists {
   /**
    * @param other has changelogs, which dnf only displays, so only its form is checked
    */
-  static RpmLists read(Repodata primary, Repodata filelists, Optional<Repodata> other)
+  static RpmLists read(RepodataFile primary, RepodataFile filelists, Optional<RepodataFile> other)
       throws IOException {
     return read(primary, filelists, other, /* withClaims= */ true);
   }
 
   /** Keeps nothing for {@link #requireAgrees}. */
-  static RpmLists readPublished(Repodata primary, Repodata filelists) throws IOException {
+  static RpmLists readPublished(RepodataFile primary, RepodataFile filelists) throws IOException {
     return read(primary, filelists, Optional.empty(), /* withClaims= */ false);
   }
 
   /** Reads the lists at the same time. Only this thread opens files. */
   private static RpmLists read(
-      Repodata primary, Repodata filelists, Optional<Repodata> other, boolean withClaims)
+      RepodataFile primary,
+      RepodataFile filelists,
+      Optional<RepodataFile> other,
+      boolean withClaims)
       throws IOException {
     // The new and the published index are in memory together.
     long room = Runtime.getRuntime().maxMemory() / 10 * (withClaims ? 6 : 2);
@@ -89,26 +90,11 @@ final class RpmLists {
           other.map(data -> threads.submit(() -> data.read(third, RpmLists::changelogs)));
       var entries =
           primary.read(first, (path, in) -> entries(primary.root(), path, in, withClaims, room));
-      RpmLists lists = new RpmLists(entries, await(contents), filelists.path());
+      RpmLists lists = new RpmLists(entries, FileTasks.awaitRead(contents), filelists.path());
       if (changelogs.isPresent()) {
-        await(changelogs.get());
+        FileTasks.awaitRead(changelogs.get());
       }
       return lists;
-    }
-  }
-
-  private static <T> T await(Future<T> task) throws IOException {
-    try {
-      return task.get();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the check of repodata was interrupted");
-    } catch (ExecutionException e) {
-      switch (e.getCause()) {
-        case IOException unreadable -> throw unreadable;
-        case RuntimeException refusal -> throw refusal;
-        case null, default -> throw new IllegalStateException(e);
-      }
     }
   }
 
@@ -124,7 +110,7 @@ final class RpmLists {
         element -> {
           RpmEntry entry = new RpmEntry(root, path, element, withClaims);
           if (entries.put(entry.path(), entry) != null) {
-            throw Repodata.malformed(path, "has %s twice".formatted(shown(entry.path())));
+            throw RepodataFile.malformed(path, "has %s twice".formatted(shown(entry.path())));
           }
           requireRoom(path, kept.addAndGet(PACKAGE_BYTES + entry.keptBytes()), room);
         });
@@ -143,7 +129,7 @@ final class RpmLists {
           Octets paths = RpmEntry.hashOfPaths(element.texts("file"));
           // A package that lies at two paths is listed twice.
           if (!contents.computeIfAbsent(id(path, element), _ -> paths).equals(paths)) {
-            throw Repodata.malformed(
+            throw RepodataFile.malformed(
                 path, "has two lists of files for " + shown(element.attribute("name")));
           }
           requireRoom(path, (long) PACKAGE_BYTES * contents.size(), room);
@@ -158,7 +144,7 @@ final class RpmLists {
 
   /** Without this attribute, dnf would take the element for a new package. */
   private static String id(String path, Element element) {
-    return Repodata.hex(path, element.attribute("pkgid"));
+    return RepodataFile.hex(path, element.attribute("pkgid"));
   }
 
   private static void requireRoom(String path, long bytes, long room) {

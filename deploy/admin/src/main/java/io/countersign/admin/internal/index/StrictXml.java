@@ -285,6 +285,6 @@ final class StrictXml {
   }
 
   private IndexException refusal(String problem) {
-    return Repodata.malformed(path, problem);
+    return RepodataFile.malformed(path, problem);
   }
 }

@@ -1,5 +1,7 @@
 package io.countersign.admin.internal.signing;
 
+import io.countersign.admin.internal.index.ChecksumLine;
+import io.countersign.admin.internal.index.ChecksumLine.Form;
 import io.countersign.client.internal.format.FormatText;
 import io.countersign.protocol.internal.subject.SignedPath;
 import java.io.BufferedInputStream;
@@ -31,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class IndexText {
   private static final Pattern SEPARATORS = Pattern.compile("[\\s/\\\\\"'<>()\\[\\]*,:=]+");
-  private static final String DIGEST = "(?<digest>\\p{XDigit}{32,128}+)";
 
   /**
    * Ends the record of one file: a stanza of apt, an element of dnf, or an item of YAML or JSON.
@@ -47,14 +48,9 @@ final class IndexText {
   private static final Pattern OTHER_HASH =
       Pattern.compile("(?i)(.*[^a-z0-9])?(b[23]|blake|sha3(?!84)|keccak|sm3)[^/]*");
 
-  /** The lines of {@code sha256sum}, of {@code sha256sum --tag}, and of apt's {@code Release}. */
-  private static final List<Pattern> LINES =
-      Stream.of(
-              DIGEST + " [ *](?<path>.+)",
-              "(?:MD5|SHA-?1|SHA(?:2?-)?(?:224|256|384|512)) ?\\((?<path>.+)\\) ?= ?" + DIGEST,
-              " " + DIGEST + " +\\d+ (?<path>.+)")
-          .map(Pattern::compile)
-          .toList();
+  /** A line of apt's {@code Release}. */
+  private static final Pattern APT_LINE =
+      Pattern.compile(" (?<digest>\\p{XDigit}{32,128}+) +\\d+ (?<path>.+)");
 
   private final String text;
   private final boolean hasOtherHash;
@@ -154,10 +150,14 @@ final class IndexText {
   }
 
   private static Optional<Checksum> checksum(String line) {
-    return LINES.stream()
-        .map(form -> form.matcher(line))
-        .filter(Matcher::matches)
-        .findFirst()
-        .map(one -> new Checksum(one.group("path"), one.group("digest").toLowerCase(Locale.ROOT)));
+    Matcher apt = APT_LINE.matcher(line);
+    if (apt.matches()) {
+      return Optional.of(
+          new Checksum(apt.group("path"), apt.group("digest").toLowerCase(Locale.ROOT)));
+    }
+    return ChecksumLine.parse(line)
+        .filter(one -> one.form() == Form.USUAL || one.form() == Form.TAGGED)
+        .filter(one -> one.function().filter(name -> name.matches("MD5|SHA-.*")).isPresent())
+        .map(one -> new Checksum(one.name(), one.hex()));
   }
 }

@@ -2,6 +2,7 @@ package io.countersign.admin.internal.signing;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.file.FileTasks;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.RequestOutcomes;
 import io.countersign.admin.internal.session.RequestProgress;
@@ -365,7 +366,7 @@ public final class ListSigning {
       Write oldest = writes.remove();
       ListedFiles.Item item = oldest.item();
       try {
-        Reply reply = Workers.await(oldest.result());
+        Reply reply = FileTasks.await(oldest.result());
         note(item, reply);
         if (reply.isDone()) {
           say(

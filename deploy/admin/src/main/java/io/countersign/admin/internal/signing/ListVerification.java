@@ -3,6 +3,7 @@ package io.countersign.admin.internal.signing;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.EvidenceRecords;
+import io.countersign.admin.internal.file.FileTasks;
 import io.countersign.admin.internal.file.ReleasePaths;
 import io.countersign.admin.internal.file.VerificationException;
 import io.countersign.admin.internal.file.VerificationException.Kind;
@@ -177,12 +178,12 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
         started.add(future);
         if (Stream.of(item.input(), item.result(), item.evidence())
             .anyMatch(file -> file.toFile().length() > Workers.SMALL_BYTES)) {
-          Workers.await(future);
+          FileTasks.await(future);
         }
       }
       List<Checked> all = new ArrayList<>();
       for (Future<Checked> future : started) {
-        all.add(Workers.await(future));
+        all.add(FileTasks.await(future));
       }
       return all;
     } catch (InterruptedException e) {

@@ -1,8 +1,6 @@
 package io.countersign.admin.internal.signing;
 
-import java.io.IOException;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -18,23 +16,6 @@ final class Workers implements AutoCloseable {
 
   <T> Future<T> start(Callable<T> task) {
     return threads.submit(task);
-  }
-
-  /** Waits for a result, and throws what its task threw. */
-  static <T> T await(Future<T> result) throws IOException, InterruptedException {
-    try {
-      return result.get();
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof IOException failure) {
-        throw failure;
-      }
-      if (e.getCause() instanceof Error failure) {
-        throw failure;
-      }
-      throw e.getCause() instanceof RuntimeException failure
-          ? failure
-          : new IllegalStateException(e);
-    }
   }
 
   @Override

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.countersign.deploy.review.internal.documents.ChecksumList;
 import io.countersign.deploy.review.internal.documents.ReleaseGroup;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -31,13 +30,6 @@ class PageReleaseTest {
             assertThat(title(one.path("requests")))
                 .as(one.path("name").asText())
                 .isEqualTo(one.path("title").asText()));
-  }
-
-  @Test
-  void aChecksumListHasThePagesLines() throws IOException {
-    JsonNode list = vectors().path("checksums");
-    assertThat(ChecksumList.lines(list.path("text").asText()))
-        .containsExactly(JSON.treeToValue(list.path("lines"), ChecksumList.Line[].class));
   }
 
   private static String title(JsonNode texts) {

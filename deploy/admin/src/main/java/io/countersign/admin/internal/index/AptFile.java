@@ -14,18 +14,19 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * A file in the lists of checksums of a {@code Release}, a {@code Sources} or a {@code .dsc}.
+ * The name, size and hashes of a file, from the lists of checksums of a {@code Release}, a {@code
+ * Sources} or a {@code .dsc}.
  *
  * @param hashes in lower-case hex
  */
-record ListedFile(String name, long size, Map<AptHash, String> hashes) {
+record AptFile(String name, long size, Map<AptHash, String> hashes) {
   /**
    * Reads a stanza's lists, each line of which has a hash, a size and a name.
    *
    * @param field names the list of each hash function
    */
-  static Map<String, ListedFile> in(String path, Stanza stanza, Function<AptHash, String> field) {
-    Map<String, ListedFile> files = new LinkedHashMap<>();
+  static Map<String, AptFile> in(String path, Stanza stanza, Function<AptHash, String> field) {
+    Map<String, AptFile> files = new LinkedHashMap<>();
     for (AptHash hash : AptHash.ALL) {
       for (String line : stanza.value(field.apply(hash)).lines().toList()) {
         List<String> words = Stanza.words(line);
@@ -34,9 +35,9 @@ record ListedFile(String name, long size, Map<AptHash, String> hashes) {
         }
         long size = size(path, words.get(1));
         String hex = hash.hex(path, words.get(0));
-        ListedFile file =
+        AptFile file =
             files.computeIfAbsent(
-                words.get(2), name -> new ListedFile(name, size, new EnumMap<>(AptHash.class)));
+                words.get(2), name -> new AptFile(name, size, new EnumMap<>(AptHash.class)));
         if (file.size != size || !file.hashes.computeIfAbsent(hash, _ -> hex).equals(hex)) {
           throw StanzaReader.malformed(path, "it has two sizes or hashes for " + shown(file.name));
         }
@@ -64,7 +65,7 @@ record ListedFile(String name, long size, Map<AptHash, String> hashes) {
   }
 
   /** Returns true if the sizes are equal, and so are the hashes that both have. */
-  boolean agrees(ListedFile other) {
+  boolean agrees(AptFile other) {
     return size == other.size
         && hashes.entrySet().stream()
             .allMatch(one ->

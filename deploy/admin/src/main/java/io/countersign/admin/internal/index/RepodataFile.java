@@ -20,7 +20,7 @@ import org.apache.commons.io.input.CloseShieldInputStream;
  *
  * @param root the repository's directory, with its last slash
  */
-record Repodata(String root, Element data, IndexFiles files) {
+record RepodataFile(String root, Element data, IndexFiles files) {
   static final String DIRECTORY = "repodata/";
 
   private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
@@ -47,7 +47,7 @@ record Repodata(String root, Element data, IndexFiles files) {
             "%s has a checksum that is missing or not SHA-2 ('%s'): ask for repodata from createrepo_c --checksum sha256"
                 .formatted(shown(path), shown(element.attribute("type"))));
       }
-      return new Checksum(function, Repodata.hex(path, element.text()));
+      return new Checksum(function, RepodataFile.hex(path, element.text()));
     }
   }
 
