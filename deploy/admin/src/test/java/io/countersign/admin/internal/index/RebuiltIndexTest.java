@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A rebuilder judges a request for a {@code Release} by its site's own repository. */
 class RebuiltIndexTest {
   private static final SigningKey KEY = LocalSigner.MAIN.key();
-  private static final Instant NOW = Instant.now().minusSeconds(60);
+  private final Instant now = Instant.now().minusSeconds(60);
 
   @TempDir private Path folder;
   private AptRepository own;
@@ -42,10 +42,10 @@ class RebuiltIndexTest {
     own.packages(own.add("a", "1"), own.add("b", "1"));
   }
 
-  private static String hours(int date, int validUntil) {
+  private String hours(int date, int validUntil) {
     return HEAD
-        + dated("Date", NOW.plus(Duration.ofHours(date)))
-        + dated("Valid-Until", NOW.plus(Duration.ofHours(validUntil)));
+        + dated("Date", now.plus(Duration.ofHours(date)))
+        + dated("Valid-Until", now.plus(Duration.ofHours(validUntil)));
   }
 
   /** Returns the finding for a request whose fields differ from the site's. */
@@ -67,7 +67,7 @@ class RebuiltIndexTest {
                     KEY.publicKey(),
                     KEY.created(),
                     List.of(new Builds.Wanted(request, Optional.empty())),
-                    NOW));
+                    now));
     return (found.state() + " " + found.detail()).strip();
   }
 
@@ -82,7 +82,7 @@ class RebuiltIndexTest {
     assertThat(judge(hours(-1, 99), hours(0, 50))).isEqualTo("MATCHES");
     assertThat(judge(hours(-1, 99), hours(0, 101))).startsWith("DIFFERS").contains("is valid for");
     assertThat(judge(hours(-1, 99), hours(1, 50))).startsWith("DIFFERS").contains("in the future");
-    assertThat(judge(hours(-1, 99), HEAD + dated("Date", NOW))).startsWith("DIFFERS");
+    assertThat(judge(hours(-1, 99), HEAD + dated("Date", now))).startsWith("DIFFERS");
     assertThat(judge(hours(-1, 99), hours(0, 50).replace("stable", "stabil")))
         .startsWith("DIFFERS");
   }
