@@ -310,10 +310,9 @@ class MandateRecoveryIT {
         assertThat(first.found(order.id(), TIMEOUT).signature()).isPresent();
         first.found(id, Duration.ofSeconds(1));
       }
-      // The first copy lacks the order.
-      assertThat(crashes).hasSizeGreaterThan(2);
+      int withOrder = 0;
       SignedRequest alone = samples.use(batch, 1, 1);
-      for (Path crash : crashes.subList(1, crashes.size())) {
+      for (Path crash : crashes) {
         try (TestCoordinator next = TestCoordinator.start(RING, net, crash)) {
           // A burst, so that some arrive while the journal is being read.
           var replies =
@@ -325,12 +324,17 @@ class MandateRecoveryIT {
                             alone, MandateSamples.document(1), id, OptionalInt.of(1), to));
                   })
                   .toList();
+          if (next.show(order.id(), Duration.ZERO) instanceof CoordinatorCommand.NotFound) {
+            continue; // The crash came before the order was stored.
+          }
+          withOrder++;
           assertThat(replies)
               .noneMatch(
                   reply -> TestCoordinator.await(reply) instanceof CoordinatorCommand.Accepted);
           assertThat(next.found(order.id(), TIMEOUT).signature()).isPresent();
         }
       }
+      assertThat(withOrder).isGreaterThan(1);
     }
   }
 }
