@@ -38,14 +38,6 @@ final class ListText {
   /** The directory of an apt repository, below the list's {@code from} and {@code to}. */
   static final String APT_DIRECTORY = "apt";
 
-  /** Old clients read only Release.gpg. No client looks for a package's own signature. */
-  private static final String APT_RULES =
-      """
-        # Build the apt repository in dist/%1$s: see docs/sign/repositories.md.
-        { files = "%1$s/dists/*/Release", %2$s, result = InRelease }
-        { files = "%1$s/dists/*/Release", %3$s, result = Release.gpg }\
-      """;
-
   private static final String DETACHED_ADVICE =
       "  # apt reads no signature beside a package. For a repository, see docs/sign/repositories.md.\n";
 
@@ -114,8 +106,13 @@ final class ListText {
 
   private static String rule(String format, List<String> all, Map<FormatGroup, String> keys) {
     if (format.equals(SetupBlock.APT)) {
-      return APT_RULES.formatted(
-          APT_DIRECTORY, signer("openpgp-clear", keys), signer("openpgp", keys));
+      // Old clients read only Release.gpg. No client looks for a package's own signature.
+      return """
+        # Build the apt repository in dist/%1$s: see docs/sign/repositories.md.
+        { files = "%1$s/dists/*/Release", %2$s, result = InRelease }
+        { files = "%1$s/dists/*/Release", %3$s, result = Release.gpg }\
+      """
+          .formatted(APT_DIRECTORY, signer("openpgp-clear", keys), signer("openpgp", keys));
     }
     List<String> settings = new ArrayList<>();
     settings.add("files = \"" + PATTERNS.getOrDefault(format, ALL) + "\"");
