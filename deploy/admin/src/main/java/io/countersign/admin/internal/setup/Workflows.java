@@ -23,14 +23,6 @@ final class Workflows {
       permissions: {contents: write, id-token: write}
       """;
 
-  /** Completes {@code signed} with the files that signing did not change, and lists its files. */
-  private static final String CHECKSUMS =
-      """
-      tar -C dist --dereference --exclude='*/.?*' -c . | tar -C signed --skip-old-files -x
-      (cd signed && find . %s-type f -printf '%%P\\0' | LC_ALL=C sort -z | xargs -0 sha256sum --) >SHA256SUMS
-      mv SHA256SUMS signed
-      """;
-
   /** An apt repository has its own index, whose date differs in each approver's build. */
   private static final String WITHOUT_APT = "! -path './" + ListText.APT_DIRECTORY + "/*' ";
 
@@ -86,9 +78,7 @@ final class Workflows {
       throws IOException {
     boolean twoRounds = ListText.hasSecondRound(formats);
     boolean hasApt = formats.contains(SetupBlock.APT);
-    String indexes =
-        (formats.contains(SetupBlock.DNF) ? DNF_INDEX : "")
-            + CHECKSUMS.formatted(hasApt ? WITHOUT_APT : "");
+    String indexes = (formats.contains(SetupBlock.DNF) ? DNF_INDEX : "") + checksums(hasApt);
     String published = twoRounds ? "signed" : "dist and signed";
     String client = "'" + ci.client().replace("'", "''") + "'";
     return switch (ci.system()) {
@@ -239,5 +229,15 @@ final class Workflows {
     try (InputStream in = Objects.requireNonNull(Workflows.class.getResourceAsStream(name), name)) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
+  }
+
+  /** Completes {@code signed} with the files that signing did not change, and lists its files. */
+  private static String checksums(boolean hasApt) {
+    return """
+    tar -C dist --dereference --exclude='*/.?*' -c . | tar -C signed --skip-old-files -x
+    (cd signed && find . %s-type f -printf '%%P\\0' | LC_ALL=C sort -z | xargs -0 sha256sum --) >SHA256SUMS
+    mv SHA256SUMS signed
+    """
+        .formatted(hasApt ? WITHOUT_APT : "");
   }
 }
