@@ -6,7 +6,7 @@
 # --list prints the sources that they would read.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
-passed=487252ff5a79b8844499a29a64cd6fe3676bb6e8
+passed=02826ceadb87ee656a0c0da9935d170ed8ddf264
 
 has_passed_commit() { git cat-file -e "$passed^{commit}" 2>/dev/null || git fetch --quiet origin "$passed"; }
 files() { git -c core.quotePath=false ls-files --cached --others --exclude-standard -- "$@"; }
