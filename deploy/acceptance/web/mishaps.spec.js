@@ -1,4 +1,4 @@
-// What the console says when people refuse, go back, lose a reply or choose the wrong file, in front of a mock node. It needs no ring.
+// Tests the console's messages when people refuse, go back, lose a reply or choose the wrong file, in front of a mock node. It needs no ring.
 import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
 import { ada, canApprove, choose, look, node, open, page, ring, sees, visit } from './mock-page.js';

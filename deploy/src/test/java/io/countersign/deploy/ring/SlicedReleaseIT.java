@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the console and the commands make of a release that real nodes signed in a slice. */
+/** Tests how the console and the commands show a release that real nodes signed in a slice. */
 @Tag("slow")
 class SlicedReleaseIT {
   private static final List<String> NAMES = List.of("a.txt", "b.txt", "x/a.txt");

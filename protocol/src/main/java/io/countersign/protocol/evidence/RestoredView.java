@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a state file holds of a {@link RingView}, which builds its indexes from these parts. */
+/**
+ * The parts of a {@link RingView} that a state file stores. The view builds its indexes from them.
+ */
 record RestoredView(
     Head head,
     Configuration content,

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * What a {@link ParallelRound} does differently for a slice. Each signer sends the values of all
+ * The steps of a {@link ParallelRound} that differ for a slice. Each signer sends the values of all
  * entries in one message, with one receipt.
  */
 final class SliceRound {

@@ -354,7 +354,7 @@ class SelfRepairIT {
     List<Long> terms = new ArrayList<>();
     all.close();
     for (Node node : all.nodes) {
-      // What Ratis leaves if the disk fills just as it stores a vote and the voters.
+      // Empties both files, as Ratis does if the disk fills while it stores them.
       terms.add(
           Long.valueOf(
               Files.readString(Stored.VOTE.finder.in(node))

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * What a log says of one entry of a slice.
+ * One entry of a slice, as an audit log records it.
  *
  * @param id that of the request which the entry is alone
  * @param fileSha256 empty if the request names no file

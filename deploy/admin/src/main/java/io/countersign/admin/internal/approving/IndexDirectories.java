@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Recognises apt's {@code dists} and dnf's {@code repodata}. An approver may take those whole from
- * the requester, who could put any file into them. Not thread-safe.
+ * Tells whether a file lies in apt's {@code dists} or dnf's {@code repodata} directory. Such a file
+ * does not count as the approver's own copy, because approvers may take those directories from the
+ * requester. Not thread-safe.
  */
 final class IndexDirectories {
   private static final Map<String, IndexKind> INDEXES =
@@ -23,11 +24,15 @@ final class IndexDirectories {
 
   private final Map<Path, Boolean> known = new HashMap<>();
 
-  /** Returns true if a file is in such a directory below {@code top}, however it is spelled. */
+  /**
+   * Returns true if a file is in such a directory below {@code top}, by its given path or its real
+   * one.
+   */
   boolean hold(Path top, Path file) throws IOException {
     return anyBetween(top, file) || anyBetween(top.toRealPath(), file.toRealPath());
   }
 
+  /** Checks each directory from the file's parent up to, but not including, {@code top}. */
   private boolean anyBetween(Path top, Path file) throws IOException {
     for (Path folder = file.getParent();
         folder != null && folder.startsWith(top) && !folder.equals(top);
@@ -40,7 +45,10 @@ final class IndexDirectories {
     return false;
   }
 
-  /** Other builds use the name {@code dists} too. */
+  /**
+   * Returns true if a {@code dists} directory holds a {@code Release} or lies beside {@code pool}.
+   * Other builds use that name too.
+   */
   private boolean isApts(Path dists) throws IOException {
     Boolean found = known.get(dists);
     if (found == null) {
@@ -64,7 +72,10 @@ final class IndexDirectories {
         && IndexCheck.kindOf(name, file).equals(Optional.of(INDEXES.get(name)));
   }
 
-  /** Returns the nearest index beside or above a file, of which that may be a part. */
+  /**
+   * Returns the {@code Release} or {@code repomd.xml} in the file's directory, or else in the
+   * nearest one above it.
+   */
   static Optional<Path> indexOf(Path top, Path file) throws IOException {
     for (Path folder = file.getParent();
         folder != null && folder.startsWith(top);

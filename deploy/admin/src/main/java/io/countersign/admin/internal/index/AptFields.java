@@ -11,24 +11,28 @@ import java.util.TreeSet;
 
 /**
  * Compares an entry of {@code Packages} or {@code Sources} with the package itself. Every field
- * must agree unless it is known to be the archive's own, so a field that apt learns later is
- * covered.
+ * must be equal, except those that archives are known to add or change. A field that a later apt
+ * introduces is therefore compared too.
  */
 final class AptFields {
-  /** Where the file is, which is checked by its hashes. */
+  /** The file's path, size and hashes. {@link IndexCheck} checks those against the file. */
   private static final Set<String> LOCATING =
       Set.of("filename", "size", "md5sum", "sha1", "sha256", "sha512");
 
   /**
-   * Archives override or shorten these, so they are not compared. Clients only show them, except
-   * that apt goes by Section when it marks dependencies as installed by hand.
+   * Fields that are not compared, because archives override or shorten them. Clients only show
+   * them, except that apt goes by Section when it marks dependencies as installed by hand.
    */
   private static final Set<String> OVERRIDDEN =
       Set.of("section", "maintainer", "original-maintainer", "homepage", "bugs", "origin", "tag");
 
-  /** debootstrap and tasksel install packages of these priorities unasked. */
+  /**
+   * Priorities that must be the package's own, because debootstrap and tasksel install such
+   * packages unasked.
+   */
   private static final Set<String> INSTALLING = Set.of("required", "important", "standard");
 
+  /** The usual spelling of field names that join several words without a hyphen. */
   private static final Map<String, String> JOINED =
       Map.of("notautomatic", "NotAutomatic", "butautomaticupgrades", "ButAutomaticUpgrades");
 
@@ -43,6 +47,10 @@ final class AptFields {
     return field.equals("description") || field.startsWith("description-");
   }
 
+  /**
+   * Throws {@link IndexException} unless an entry of {@code Packages} agrees with the control file
+   * of its {@code .deb}.
+   */
   static void requireBinaryAgrees(String path, Stanza entry, Stanza control) {
     String priority = entry.folded("priority").toLowerCase(Locale.ROOT);
     if (INSTALLING.stream().anyMatch(priority::startsWith)) {
@@ -51,6 +59,10 @@ final class AptFields {
     requireSame(path, entry, control, Set.of("priority"));
   }
 
+  /**
+   * Throws {@link IndexException} unless an entry of {@code Sources} has the fields and the files
+   * of its {@code .dsc}.
+   */
   static void requireSourceAgrees(String path, Stanza entry, Stanza dsc) {
     requireSame(path, "package", entry.folded("package"), dsc.folded("source"));
     Set<String> apart = new HashSet<>(List.of("package", "directory", "priority"));
@@ -77,6 +89,7 @@ final class AptFields {
     }
   }
 
+  /** Compares each field that either stanza has, except those in {@code apart}. */
   private static void requireSame(String path, Stanza entry, Stanza own, Set<String> apart) {
     Set<String> names = new TreeSet<>(entry.names());
     names.addAll(own.names());

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * fields only if the approver has a copy to compare them with.
  */
 final class AptIndex implements Index {
-  /** What a file takes here and in the check, apart from its text. */
+  /** The estimated memory for one listed file, in bytes, without its strings. */
   private static final long BYTES_PER_FILE = 560;
 
   /** The files of a list's entries, and the forms that it was read from. */
@@ -46,7 +46,7 @@ final class AptIndex implements Index {
   static AptIndex read(AptRelease release, IndexFiles copies) throws IOException {
     AptIndex index = new AptIndex(release);
     AptLists lists = new AptLists(release, copies);
-    // What can never be checked is reported before anything is read.
+    // Refuses files of an unknown kind before any file is read.
     lists.forms().keySet().forEach(name -> AptListKind.of(release, name));
     for (var list : lists.forms().entrySet()) {
       String name = list.getKey();

@@ -4,15 +4,20 @@ import static io.countersign.admin.internal.index.IndexPaths.shown;
 
 import java.util.regex.Pattern;
 
-/** What a file in a {@code Release} is to clients, by its name without a compression's suffix. */
+/**
+ * Classifies the files that an apt {@code Release} lists. The kind decides whether a file's entries
+ * are checked, or only its hash.
+ */
 enum AptListKind {
+  /** The list of binary packages. Each entry is checked against its package. */
   PACKAGES("Packages"),
+  /** The list of source packages. Each entry is checked against its {@code .dsc} file. */
   SOURCES("Sources"),
 
-  /** apt reads it with its parser of packages, so it must have nothing but descriptions. */
+  /** Translated descriptions. Any other field is refused, because apt would act on it. */
   TRANSLATION("Translation-[^./]+"),
 
-  /** Serves searches and catalogues. It has no say in what a package is, or needs. */
+  /** Data for searches and software catalogues. Only its hash is checked. */
   CATALOGUE(
       "Release|Contents-[^./]+|i18n/Index|cnf/Commands-[^./]+"
           + "|dep11/(Components-[^./]+\\.yml|icons-[^./]+\\.tar|CID-Index-[^./]+\\.json)");
@@ -24,7 +29,10 @@ enum AptListKind {
   }
 
   /**
-   * @throws IndexException if such a file cannot be checked
+   * Returns the kind of a listed file.
+   *
+   * @param name its path in the {@code Release}, without a suffix such as {@code .gz}
+   * @throws IndexException if it is of no known kind, and so cannot be checked
    */
   static AptListKind of(AptRelease release, String name) {
     for (AptListKind kind : values()) {

@@ -21,10 +21,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The text of an apt repository's {@code Release}.
+ * A parsed {@code Release} file: the signed index of an apt repository, which lists its package
+ * lists with their hashes.
  *
- * @param fields all but the dates and the lists of checksums
- * @param files by their paths from its directory
+ * @param path of the {@code Release}, from the root of the approver's directory
+ * @param fields the other fields, by their names in lower case
+ * @param files the listed files, by their paths from the directory of the {@code Release}
  */
 record AptRelease(
     String path,
@@ -34,10 +36,13 @@ record AptRelease(
     Map<String, AptFile> files) {
   private static final String DISTS = "dists/";
 
-  /** apt-ftparchive lists its own half-written output. No client looks these up in the list. */
+  /**
+   * Listed names that are ignored. apt-ftparchive lists its own half-written output, and no client
+   * looks these up.
+   */
   private static final Set<String> ITSELF = Set.of("Release", "InRelease", "Release.gpg");
 
-  /** apt ignores a date in another time zone. */
+  /** Matches a date in UTC. apt ignores one in another time zone. */
   private static final Pattern DATE =
       Pattern.compile("\\w{3}, (\\d+ \\w+ \\d{4} \\S+) (?:UTC|GMT|Z|[+-]0000)");
 
@@ -48,6 +53,7 @@ record AptRelease(
           .toFormatter(Locale.US)
           .withResolverStyle(ResolverStyle.STRICT);
 
+  /** Parses a {@code Release}, and throws {@link IndexException} if it is malformed. */
   static AptRelease parse(String path, byte[] content) {
     Stanza stanza = Stanza.only(path, content);
     Map<String, AptFile> files = AptFile.in(path, stanza, hash -> hash.field);
@@ -70,7 +76,7 @@ record AptRelease(
     return new AptRelease(path, date, validUntil, fields, files);
   }
 
-  /** Takes a date out of the fields. */
+  /** Removes a date field from the map, and returns its time. */
   private static Optional<Instant> time(String path, String name, Map<String, String> fields) {
     String text = fields.remove(name.toLowerCase(Locale.ROOT));
     if (text == null) {
@@ -115,15 +121,18 @@ record AptRelease(
     return ("/" + path).lastIndexOf("/" + DISTS);
   }
 
-  /** Ignores case, as some file systems do. */
+  /**
+   * Returns true if a package lies in this repository's {@code dists}. It ignores case, as some
+   * file systems do.
+   */
   boolean isBelowDists(String packagePath) {
     return dists() >= 0 && packagePath.regionMatches(true, dists(), DISTS, 0, DISTS.length());
   }
 
   /**
-   * Returns the path of a package's file, which is stated from the URL in a client's settings. That
-   * URL ends above {@code dists}. In a flat repository it ends at the {@code Release}, or above it
-   * if the stated path begins with the directories between.
+   * Turns an entry's {@code Filename} into a path from the root of the approver's directory. It is
+   * relative to the directory above {@code dists}. In a flat repository it is relative to the
+   * directory of the {@code Release}, whose last parts it may repeat.
    */
   String packagePath(String stated) {
     String file = IndexPaths.normal(stated);

@@ -16,8 +16,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What {@code primary.xml} may and must say of one package's dependencies and files. An entry may
- * add nothing to the header, and may leave out only what createrepo_c leaves out.
+ * Decides which of a package's dependencies and files its entry in {@code primary.xml} may and must
+ * list. An entry may add nothing to the header, and may leave out only what createrepo_c leaves
+ * out.
  */
 final class CreaterepoRules {
   // rpm's RPMSENSE bits.

@@ -11,14 +11,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The hash functions of indexes, by Java's names. */
+/**
+ * Decides which hash functions an index may rely on, and creates them. Names are those of {@link
+ * MessageDigest}.
+ */
 final class Hashes {
   static final String SHA_256 = "SHA-256";
 
-  /** sha512sum and b2sum write lines of one form, so a file may fit under either function. */
+  /**
+   * Stands for a hash of 128 hex digits whose function is not named. sha512sum and b2sum both write
+   * such lines.
+   */
   static final String SHA_512_OR_BLAKE2B = "SHA-512 or BLAKE2B-512";
 
-  /** With MD5 or SHA-1 alone, two files can be made to fit one entry. */
+  /**
+   * The accepted functions. MD5 and SHA-1 are left out, because two files can be made to have one
+   * such hash.
+   */
   private static final Set<String> STRONG =
       Set.of(
           "SHA-224",
@@ -34,12 +43,15 @@ final class Hashes {
 
   private Hashes() {}
 
-  /** Returns the functions that an entry's name of a hash can mean. */
+  /** Returns both functions for {@link #SHA_512_OR_BLAKE2B}, and otherwise the named one. */
   static List<String> meantBy(String name) {
     return name.equals(SHA_512_OR_BLAKE2B) ? List.of("SHA-512", "BLAKE2B-512") : List.of(name);
   }
 
-  /** Prefers Conscrypt's function, because Java's own is slow under the quick compiler. */
+  /**
+   * Returns a new digest. It is Conscrypt's where possible, because Java's own is slow under the
+   * quick compiler.
+   */
   static MessageDigest start(String name) {
     Optional<Provider> fast = FastProvider.forVerification();
     try {
@@ -52,6 +64,8 @@ final class Hashes {
   }
 
   /**
+   * Throws {@link IndexException} unless a file's entry has at least one accepted hash.
+   *
    * @param names the functions under which an index has a file's hash
    */
   static void requireStrong(String path, Collection<String> names) {

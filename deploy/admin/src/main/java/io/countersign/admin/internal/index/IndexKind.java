@@ -1,6 +1,9 @@
 package io.countersign.admin.internal.index;
 
-/** What an index is, by its content. That decides whether it may come from the requester. */
+/**
+ * The kinds of index, recognised by content. The kind decides whether an approver may take the
+ * index from the requester.
+ */
 public enum IndexKind {
   RELEASE,
   REPOMD,

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What was found by following an index that matches.
+ * The result of an index check that has passed.
  *
  * @param compared the number of files that match the approver's copies
  * @param unchanged the number of files without a copy, whose entries the published index has

@@ -19,7 +19,7 @@ final class RpmVersions {
           digits -> digits.replaceFirst("^0+", ""),
           Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
 
-  /** What can stand at one place in a version, from the oldest to the newest. */
+  /** The kinds of segment in a version string, in ascending order. */
   private enum Segment {
     TILDE,
     END,

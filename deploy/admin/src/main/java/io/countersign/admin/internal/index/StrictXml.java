@@ -35,7 +35,10 @@ final class StrictXml {
   static final int MOST_CHARACTERS = 16 << 20;
   static final int MOST_ELEMENTS = 250_000;
 
-  /** What an element may have. A grammar gives one for each name that has more than text. */
+  /**
+   * The attributes and children that an element may have. An element without such a rule may hold
+   * only text.
+   */
   record Shape(Set<String> attributes, Set<String> once, Set<String> repeated) {
     private static final Shape TEXT = of("", "", "");
 

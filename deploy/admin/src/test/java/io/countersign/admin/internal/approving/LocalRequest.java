@@ -10,7 +10,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** What a signing list asks for one file. Only the digest is sent, as for an Ed25519 key. */
+/** A signing list's request for one file. Only the digest is sent, as for an Ed25519 key. */
 public record LocalRequest(FormatSigning signing, Prepared prepared, Path file) {
   public static LocalRequest of(SigningKey key, FileFormat format, Path top, String path)
       throws IOException {

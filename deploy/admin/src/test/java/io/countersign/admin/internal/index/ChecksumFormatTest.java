@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChecksumFormatTest {
   private static final String CONTENT = "hi\n";
 
-  /** What b2sum prints for the content, by default and with {@code -l 256}. */
+  /** The hashes that b2sum prints for the content, by default and with {@code -l 256}. */
   private static final String B2 =
       "7ea59e7a000ec003846b6607dfd5f9217b681dc1a81b0789b464c3995105d930"
           + "83f7f0a86fca01a1bed27e9f9303ae58d01746e3b20443480bea56198e65bfc5";

@@ -17,7 +17,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
 
-/** What createrepo_c wrote for one package, which a test may change. The hashes stay right. */
+/**
+ * The repodata that createrepo_c wrote for one package, which a test may change. The hashes stay
+ * right.
+ */
 final class SampleRepodata implements IndexFiles {
   static final String REPOMD = "repodata/repomd.xml";
 

@@ -35,7 +35,9 @@ public record Slice(List<SigningRequest> entries) {
 
   private static final Pattern NAME = Pattern.compile("entries (\\d{1,4}) to (\\d{1,4}) of .*");
 
-  /** What a log says of one signature. The file's hash is empty if the request names no file. */
+  /**
+   * The audit log's line for one signature. The file's hash is empty if the request names no file.
+   */
   public record Line(String id, String purpose, String digest, String fileSha256, String name) {
     public static Line of(Octets id, SigningRequest request) {
       String file = request.subject() == null ? "" : request.subject().sha256();

@@ -73,7 +73,7 @@ public record VerifiedRelease(
       String digest,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable NamedFile file) {}
 
-  /** What has been verified of one batch. */
+  /** Collects the verified entries and approvals of one batch. */
   private static final class Found {
     private final SignedRequest batch;
     private final int count;
