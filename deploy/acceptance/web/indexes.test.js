@@ -7,7 +7,7 @@ import { PAGES, described, sha256 } from './mock-ring.js';
 
 const { compareCopy } = await import(new URL('core/copy.js', PAGES));
 const { isIndex, releaseDates } = await import(new URL('core/indexes.js', PAGES));
-const { copyIndex, neighbours, pairCopies } = await import(new URL('core/pairing.js', PAGES));
+const { copyIndex, neighbours, ownCopies, pairCopies } = await import(new URL('core/pairing.js', PAGES));
 
 const wanted = (name, text) => ({ ...described(name, text), content: null });
 
@@ -41,6 +41,13 @@ test('any other line leaves a list to the terminal', async () => {
   for (const line of [`${sha256('a')}  ../a`, `${sha256('a')}  -`, `\\${sha256('a')}  a`, `${sha256('a').slice(32)}  a`, 'junk']) {
     assert.match(await follow(`${sha256('a')}  a\n${line}\n`, { a: 'a', 'x64/a': 'a', 'x64/-': 'a' }), /^unknown it is an index/);
   }
+});
+
+test('what may have come from the requester is no copy', () => {
+  const own = ['app', 'docs/signed/a', 'web/dists/app.js', 'old/pool/a.deb'];
+  const taken = ['signed/SHA256SUMS', 'signed/app', 'el9/repodata/setup.exe', 'apt/dists/stable/Release', 'apt/dists/setup.exe', 'old/dists/a/Packages'];
+  const files = [...own, ...taken].map((path) => Object.assign(new File([], basename(path)), { path }));
+  assert.deepEqual(ownCopies(files).map(({ path }) => path), own);
 });
 
 test('the dates of a Release are those before its hashes', async () => {

@@ -17,6 +17,17 @@ const hashes = new WeakMap();
 /** @param {Copy} copy */
 const placeOf = (copy) => printable(copy.path ?? copy.name).normalize();
 
+/**
+ * Leaves out the files that an approver may have taken from the requester, as IndexFollower.java does: those in `signed`, in dnf's
+ * `repodata` and in apt's `dists`. @param {Copy[]} copies
+ */
+export function ownCopies(copies) {
+  const aptRoots = new Set(copies.map(placeOf).flatMap((path) =>
+    [...path.matchAll(/(?<=^|\/)(pool\/|dists\/(?=(.*\/)?Release$))/gi)].map(({ index }) => path.slice(0, index))));
+  const inApt = (/** @type {string} */ path) => [...path.matchAll(/(?<=^|\/)dists\//gi)].some(({ index }) => aptRoots.has(path.slice(0, index)));
+  return copies.filter((copy) => !/^signed\/|(^|\/)repodata\//i.test(placeOf(copy)) && !inApt(placeOf(copy)));
+}
+
 /** Returns a function that finds a copy by its path from the directory of another. @param {Copy[]} copies */
 export function neighbours(copies) {
   const byPath = new Map(copies.map((copy) => [placeOf(copy), copy]));

@@ -2,7 +2,7 @@
 // documents, its entries. Those that need attention are all listed, and the rest is folded.
 import { isComparable, mayBeHash } from '../core/batch-rule.js';
 import { FORMATS } from '../core/formats.js';
-import { copyIndex, grouped, hasSignedPath, neighbours, omittedCopies, pairCopies, withChoice } from '../core/pairing.js';
+import { copyIndex, grouped, hasSignedPath, neighbours, omittedCopies, ownCopies, pairCopies, withChoice } from '../core/pairing.js';
 import { seenOf, weakest } from '../core/seen.js';
 import { FILE_PURPOSES, fileOf, pathOf, statedFile } from '../core/subject.js';
 import { fill, h, safeText } from '../ui/dom.js';
@@ -33,6 +33,11 @@ const needsReading = ({ entry, finding, notable }) => finding?.verdict === 'matc
 /** @param {Row} row */
 const isException = (row) => row.finding?.verdict !== 'matches' || row.finding.confirmed === false || needsReading(row);
 
+/**
+ * @typedef {{omitted: string[], setAside: boolean}} Unused `omitted` has the paths of the copies that no entry names;
+ *   `setAside` is true if some chosen files do not count, because they may be the requester's
+ */
+
 /** @param {Row[]} rows */
 function names(rows) {
   const paths = [...new Set(rows.map(({ entry }) => pathOf(entry)))];
@@ -41,9 +46,9 @@ function names(rows) {
 
 /**
  * Returns the result for all rows. A comparison is complete only if a copy confirms every entry, since the approver relies on it.
- * @param {string} id @param {Row[]} rows @param {string[]} omitted the paths of the copies that no entry names @returns {Result}
+ * @param {string} id @param {Row[]} rows @param {Unused} unused @returns {Result}
  */
-function resultOf(id, rows, omitted) {
+function resultOf(id, rows, { omitted, setAside }) {
   const [same, other, unknown, without] = ['matches', 'differs', 'unknown', undefined].map((verdict) => rows.filter(({ finding }) => finding?.verdict === verdict));
   if (other.length) return { match: 'differs', message: notice('bad', 'Not all copies match', 'These differ: ', names(other)) };
   const textOf = (/** @type {Row} */ { finding }) => (finding?.verdict === 'unknown' ? finding.text : undefined);
@@ -59,13 +64,14 @@ function resultOf(id, rows, omitted) {
       same.some(isException) && h('div', {}, 'A match does not settle these, so read them: ', names(same.filter(isException))),
       missing.length > 0 && h('div', {}, 'Add your copies of ', names(missing)),
       missing.some(({ entry }) => hasSignedPath(entry)) && h('div', {}, 'Their paths are signed, so choose the folder at which those paths start.'),
+      missing.length > 0 && setAside && h('div', {}, 'Files in signed, dists and repodata may be the requester’s, so they do not count here.'),
       omitted.length > 0 && h('div', {}, `These entries omit ${omitted.length.toLocaleString('en')} of your files, such as `, safeText(omitted.slice(0, NAMED_IN_VERDICT).join(', '))),
       noFiles.size > 0 && h('div', {}, 'These are not files, so no comparison approves them: ', names([...noFiles])),
       hashes.length > 0 && h('div', {}, 'These are signed raw and have the length of a hash, so a signature could stand for other content: ', names(hashes),
         '. Ask the requester to use a format, or to send them one by one.'),
       indexes.length > 0 && h('div', {}, 'These are indexes, which match only once every file that they name is checked: ', names(indexes), '.'),
       open.length > 0 && h('div', {}, 'These cannot be compared: ', names(open), '. Ask the requester to send them one by one.'),
-      indexes.length + open.length > 0 && inTerminal(id, 'DIR')),
+      (indexes.length + open.length > 0 || (missing.length > 0 && setAside)) && inTerminal(id, 'DIR')),
   };
 }
 
@@ -83,8 +89,8 @@ export function batchList(id, batches, onShown) {
   let copies = [];
   /** @type {string[]} */
   let ambiguous = [];
-  /** @type {string[]} */
-  let omitted = [];
+  /** @type {Unused} */
+  let unused = { omitted: [], setAside: false };
   /** @type {Row[][]} */
   const groups = batches.map(({ key, entries, forFiles, notable = [], describe }) => entries.map((entry, slot) => ({
     key, slot, entry, forFiles, notable: notable.includes(slot), shown: false,
@@ -96,7 +102,7 @@ export function batchList(id, batches, onShown) {
 
   /** @param {Row[]} some */
   const listOf = (some) => h('ol', { class: 'entries' }, some.map((row) => {
-    row.view ??= rowView(row, () => onShown(compared ? resultOf(id, rows, omitted) : null));
+    row.view ??= rowView(row, () => onShown(compared ? resultOf(id, rows, unused) : null));
     row.view.update();
     return row.view.element;
   }));
@@ -135,15 +141,16 @@ export function batchList(id, batches, onShown) {
   async function compare(files, { signal, onProgress, texts }) {
     compared = false;
     const all = withChoice(copies, files);
-    const [copiesOf, beside] = [copyIndex(all), neighbours(all)];
+    const own = ownCopies(all);
+    const [copiesOf, beside] = [copyIndex(own), neighbours(own)];
     const found = [];
     for (const [at, { entries }] of batches.entries()) {
       found.push(await pairCopies(entries, copiesOf, { signal, texts, beside, onProgress: (part) => onProgress?.(Math.floor(100 * (at + part) / batches.length) / 100) }));
     }
     signal?.throwIfAborted();
     record(all, found);
-    omitted = omittedCopies(rows.map(({ entry }) => entry), all);
-    return resultOf(id, rows, omitted);
+    unused = { omitted: omittedCopies(rows.map(({ entry }) => entry), own), setAside: own.length < all.length };
+    return resultOf(id, rows, unused);
   }
 
   arrange();
