@@ -49,12 +49,15 @@ async function isRepomd(file, head) {
   return text.includes('<repomd') || OTHER_ENCODING.test(text);
 }
 
-/** Goes by the content too, because a signature is valid under any name. @param {File} file */
+/** Returns a file's text up to its first zero byte, without a byte-order mark. @param {Blob} file */
+const leadingText = async (file) => (await startOf(file, LARGEST_INDEX)).split('\0', 1)[0].replace(BYTE_ORDER_MARK, '');
+
+/** Returns true if a file is an index by its name or its content. The content counts because a signature is valid under any name. @param {File} file */
 export async function isIndex(file) {
   const head = await startOf(file, HEAD_BYTES);
   const text = BYTE_ORDER_MARK.test(head) ? head.replace(BYTE_ORDER_MARK, '').replaceAll('\0', '') : head;
   // An archive or a program is no list for having one inside.
-  const rows = text.split('\n', text.includes('\0') ? 1 : undefined);
+  const rows = head.includes('\0') ? text.split('\n', text.includes('\0') ? 1 : undefined) : (await leadingText(file)).split('\n');
   const isChecksum = (/** @type {string} */ row) => CHECKSUM.test(row) || (LIKE_A_LIST.test(file.name) && SHORT_CHECKSUM.test(row));
   return INDEX_NAME.test(file.name) || rows.some(isChecksum) || await isRepomd(file, text) || isRelease(file, head);
 }

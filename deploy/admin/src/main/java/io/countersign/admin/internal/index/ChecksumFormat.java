@@ -87,10 +87,14 @@ final class ChecksumFormat implements IndexFormat {
     }
   }
 
-  /** One line with a checksum makes a list, since sha256sum passes over the others. */
+  /**
+   * Returns true if any line of a text has a checksum. One is enough, since sha256sum passes over
+   * the other lines.
+   */
   @Override
   public boolean recognises(String path, byte[] content) {
-    byte[] head = Arrays.copyOf(content, Math.min(content.length, IndexCheck.HEAD_BYTES));
+    int searched = Math.max(textLength(content), IndexCheck.HEAD_BYTES);
+    byte[] head = Arrays.copyOf(content, Math.min(content.length, searched));
     String name = IndexPaths.name(path);
     boolean isUtf16 = MarkedText.isUtf16(ByteBuffer.wrap(head));
     // sha256sum knows no byte-order mark, so it reads other lines than a person does.
@@ -108,6 +112,20 @@ final class ChecksumFormat implements IndexFormat {
     return rows(text)
         .limit(!isUtf16 && text.contains("\0") ? 1 : Long.MAX_VALUE)
         .anyMatch(row -> listing(row).filter(line -> countsShort || !line.isShort()).isPresent());
+  }
+
+  /** Returns true if a file's start is all text, so that a checksum may still follow. */
+  static boolean mayGoOn(byte[] start) {
+    return textLength(start) == start.length;
+  }
+
+  /** Returns the number of bytes before the first zero byte. */
+  private static int textLength(byte[] content) {
+    int length = 0;
+    while (length < content.length && content[length] != 0) {
+      length++;
+    }
+    return length;
   }
 
   private static boolean isNamed(String name) {
@@ -152,9 +170,9 @@ final class ChecksumFormat implements IndexFormat {
   }
 
   /**
-   * A script or a release note may have checksums of files outside the release, so only those of
-   * the approver's copies are followed. What could pass for a list, by its name or by its lines,
-   * may be the requester's, and is read as one.
+   * Reads a file that the approver may have written. A script or a release note may have checksums
+   * of files outside the release, so only those of the approver's copies are followed. What could
+   * pass for a list, by its name or by its lines, may be the requester's, and is read as one.
    */
   @Override
   public Index readOwn(String path, byte[] content, IndexFiles files) throws IOException {
@@ -252,7 +270,8 @@ final class ChecksumFormat implements IndexFormat {
   }
 
   /**
-   * A hash without a name, or that of standard input, is of the file that the list is named for.
+   * Returns the path of the file that a line names. A hash without a name, or that of standard
+   * input, is of the file that the list is named for.
    */
   private static String pathOf(String list, ChecksumLine line) {
     String name = line.name();

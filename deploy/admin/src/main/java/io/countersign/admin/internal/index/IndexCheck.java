@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * entry in the published index.
  */
 public final class IndexCheck {
-  /** How much of a file's start is searched for checksums. */
+  /** How much of a file is read first to recognise it. */
   static final int HEAD_BYTES = 64 * 1024;
 
   /** The size limit of the index that is signed. Those that it names may be larger. */
@@ -71,7 +71,8 @@ public final class IndexCheck {
 
   /**
    * Returns true if clients would take a file for an index, so that comparing its bytes is not
-   * enough. It reads on while the hashes of a {@code Release} or the root of XML may still come.
+   * enough. It reads on while a checksum, the hashes of a {@code Release} or the root of XML may
+   * still come.
    */
   public static boolean isIndex(String path, Path file) throws IOException {
     for (int limit = HEAD_BYTES; ; limit *= 4) {
@@ -81,7 +82,9 @@ public final class IndexCheck {
       }
       if (start.length < limit
           || limit >= MAX_BYTES
-          || !(AptFormat.mayGoOn(start) || RepomdFormat.mayGoOn(start))) {
+          || !(ChecksumFormat.mayGoOn(start)
+              || AptFormat.mayGoOn(start)
+              || RepomdFormat.mayGoOn(start))) {
         return false;
       }
     }
@@ -281,7 +284,10 @@ public final class IndexCheck {
         index.notes());
   }
 
-  /** An approver who took the requester's index has no span of their own to hold it to. */
+  /**
+   * Returns the index's warnings, and one if it is valid for longer than the published index. An
+   * approver who took the requester's index has no validity of their own to compare.
+   */
   private static List<String> warnings(Index index, Optional<Index> published) {
     List<String> warnings = new ArrayList<>();
     Optional<Duration> before = published.flatMap(IndexCheck::validity);
@@ -302,7 +308,7 @@ public final class IndexCheck {
     return date.flatMap(start -> validUntil.map(end -> Duration.between(start, end)));
   }
 
-  /** An empty span has no end. */
+  /** Returns true if the first validity is longer than the second. An empty one never ends. */
   private static boolean isLonger(Optional<Duration> span, Optional<Duration> than) {
     return than.isPresent() && (span.isEmpty() || span.get().compareTo(than.get()) > 0);
   }
