@@ -214,7 +214,10 @@ final class EarlierResults {
     return all;
   }
 
-  /** OpenPGP stores an RSA signature without its leading zeros. */
+  /**
+   * Pads an RSA signature to the length of the modulus. OpenPGP stores it without its leading
+   * zeros.
+   */
   private static Octets padded(Octets value, SigningKey key) {
     int length =
         key.publicKey() instanceof RSAPublicKey rsa

@@ -108,7 +108,11 @@ public final class IndexFollower {
         : Optional.empty();
   }
 
-  /** An own index of the same kind gives way, because it cannot name the signed files. */
+  /**
+   * Returns true if the requester's file is a repomd.xml or a plain list of checksums, and the
+   * approver has no file of another kind in its place. Their own index of the same kind is passed
+   * over, because it cannot name the signed files.
+   */
   private boolean mayStandIn(Path requesters, Collection<Path> rivals) throws IOException {
     IndexKind allowed = requesters.endsWith(REPOMD) ? IndexKind.REPOMD : IndexKind.PLAIN_LIST;
     Optional<IndexKind> kind = kindOf(requesters).filter(allowed::equals);

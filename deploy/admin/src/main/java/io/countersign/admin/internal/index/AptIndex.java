@@ -213,7 +213,10 @@ final class AptIndex implements Index {
     }
   }
 
-  /** An approver may have taken the lists from the requester, so nothing among them is a copy. */
+  /**
+   * Refuses a package that lies among the lists, because an approver may have taken that directory
+   * from the requester.
+   */
   private void requireApartFromLists(IndexedFile file) {
     String step;
     if (release.isBelowDists(file.path())) {

@@ -101,14 +101,20 @@ final class CreaterepoRules {
         || allowed.contains(form(Kind.PROVIDES, one, false));
   }
 
-  /** Only some builds of createrepo_c read the old tags, and none reads an epoch with letters. */
+  /**
+   * Returns true for a dependency that createrepo_c may leave out. Only some builds of createrepo_c
+   * read the old tags, and none reads an epoch with letters.
+   */
   private static boolean isSkipped(Dependency one) {
     return one.kind() == Kind.OLD_SUGGESTS
         || one.kind() == Kind.OLD_ENHANCES
         || (one.version().contains(":") && !EPOCH.matcher(one.version()).lookingAt());
   }
 
-  /** Of the requirements on the C library, createrepo_c keeps that with the newest symbols. */
+  /**
+   * Demands only the requirement on the C library with the newest symbols, because createrepo_c
+   * drops the others.
+   */
   private void needNewest(List<Dependency> libc) {
     libc.stream()
         .map(CreaterepoRules::libcVersion)

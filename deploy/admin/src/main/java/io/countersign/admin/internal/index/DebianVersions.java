@@ -49,7 +49,10 @@ final class DebianVersions {
     return 0;
   }
 
-  /** A tilde sorts before the end or a digit, then come letters, and then everything else. */
+  /**
+   * Returns the rank of the next character. A tilde sorts before the end or a digit, then come
+   * letters, and then everything else.
+   */
   private int weight() {
     if (at == text.length() || atDigit()) {
       return 0;

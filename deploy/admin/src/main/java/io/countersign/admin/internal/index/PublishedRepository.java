@@ -75,7 +75,10 @@ public record PublishedRepository(IndexFiles files, List<PublicKey> keys) {
     }
   }
 
-  /** The formats verify only files, so both are written to a private directory. */
+  /**
+   * Verifies the published signature, and returns the index that it covers. The formats verify only
+   * files, so both are written to a private directory.
+   */
   private byte[] verified(Optional<byte[]> index, byte[] signature) throws IOException {
     byte[] head = Arrays.copyOf(signature, Math.min(signature.length, IndexCheck.HEAD_BYTES));
     Path folder = Files.createTempDirectory("countersign-");

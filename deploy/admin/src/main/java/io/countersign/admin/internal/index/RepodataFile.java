@@ -82,7 +82,10 @@ record RepodataFile(String root, Element data, IndexFiles files) {
     return data.attribute("type");
   }
 
-  /** An approver takes only that directory from the requester, so the file must be in it. */
+  /**
+   * Returns the file's path, and refuses one outside {@code repodata}, because an approver takes
+   * only that directory from the requester.
+   */
   String path() {
     String path = location(repomd(), data);
     if (!path.startsWith(DIRECTORY)) {

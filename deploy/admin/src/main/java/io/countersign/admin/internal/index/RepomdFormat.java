@@ -57,7 +57,10 @@ final class RepomdFormat implements IndexFormat {
           "header-checksum", Shape.leaf("type"),
           "location", Shape.leaf("href"));
 
-  /** A signature does not cover a file's name, so the content counts too. */
+  /**
+   * Recognises the index by its name or its content, because a signature does not cover a file's
+   * name.
+   */
   @Override
   public boolean recognises(String path, byte[] head) {
     if (IndexPaths.name(path).equals("repomd.xml")) {
@@ -159,8 +162,8 @@ final class RepomdFormat implements IndexFormat {
   }
 
   /**
-   * A line of a comment or a text could be one of another index, such as {@code SHA256SUMS}. The
-   * signature would then be good for that too.
+   * Refuses an index with anything but markup. A line of a comment or a text could be one of
+   * another index, such as {@code SHA256SUMS}. The signature would then be good for that too.
    */
   private static void requireOnlyMarkup(String path, byte[] content) {
     if (!FormatText.of(content).lines().allMatch(MARKUP.asMatchPredicate())) {
@@ -200,8 +203,9 @@ final class RepomdFormat implements IndexFormat {
   }
 
   /**
-   * Groups, advisories and modules change what dnf installs, and no package confirms them. So each
-   * stands for a file beside {@code repodata} that has its unpacked content.
+   * Returns the metadata that the approver must hold a copy of. Groups, advisories and modules
+   * change what dnf installs, and no package confirms them. So each stands for a file beside {@code
+   * repodata} that has its unpacked content.
    */
   private static List<IndexedFile> filesWithoutPackage(List<RepodataFile> all) throws IOException {
     Map<String, IndexedFile> byPath = new LinkedHashMap<>();
@@ -252,7 +256,10 @@ final class RepomdFormat implements IndexFormat {
     return tags.isEmpty() ? "no tags" : tags;
   }
 
-  /** dnf takes the latest timestamp for the repository's. The revision can be any text. */
+  /**
+   * Returns the latest timestamp, which dnf takes for the repository's date. The revision is no
+   * date, since it can be any text.
+   */
   private static Optional<Instant> date(String path, List<Element> children) {
     return children.stream()
         .map(child -> child.child("timestamp"))

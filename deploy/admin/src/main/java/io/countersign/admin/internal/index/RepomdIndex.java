@@ -15,7 +15,7 @@ import java.util.Optional;
 record RepomdIndex(
     String identity, Optional<Instant> date, RpmLists packages, List<IndexedFile> others)
     implements Index {
-  /** The format has no expiry. */
+  /** Returns empty, because the format has no expiry. */
   @Override
   public Optional<Instant> validUntil() {
     return Optional.empty();

@@ -155,7 +155,10 @@ final class RpmEntry {
     return String.join(END, all);
   }
 
-  /** A file's time changes when it is copied, and dnf ignores it. */
+  /**
+   * Appends an element without the file's time, which changes when it is copied and which dnf
+   * ignores.
+   */
   private static StringBuilder appendWithoutFileTime(Element element, StringBuilder text) {
     text.append(element.name()).append(END);
     List<String> attributes =

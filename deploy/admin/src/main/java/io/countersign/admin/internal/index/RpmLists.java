@@ -142,7 +142,10 @@ final class RpmLists {
     return path;
   }
 
-  /** Without this attribute, dnf would take the element for a new package. */
+  /**
+   * Returns the id of the package that an element belongs to, and refuses an element without one.
+   * Without this attribute, dnf would take the element for a new package.
+   */
   private static String id(String path, Element element) {
     return RepodataFile.hex(path, element.attribute("pkgid"));
   }

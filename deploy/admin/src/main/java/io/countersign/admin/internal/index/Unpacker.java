@@ -109,7 +109,10 @@ final class Unpacker extends InputStream {
     return read;
   }
 
-  /** apt-ftparchive ends an xz file with an empty stream, which every client reads alike. */
+  /**
+   * Refuses further content after the first compressed stream. An empty stream passes:
+   * apt-ftparchive ends an xz file with one, and every client reads it alike.
+   */
   private void requireEnd() throws IOException {
     if (hasMore() && (!name.endsWith(".xz") || decoder().read() >= 0 || hasMore())) {
       throw new IOException("data follows the first compressed stream");

@@ -69,6 +69,7 @@ final class RebuiltIndexes implements BuildIndexes {
   }
 
   /**
+   * Returns why the site's own index is too old to confirm the signed one, or empty if it is not.
    * The site's index says all that the signed one says, so it has each removal and downgrade. But
    * they are its builder's intent only if it was made after the published index.
    */
