@@ -35,6 +35,14 @@ soon 5 differs "${altered[@]}" --wait 1
 has said 'cannot be signed: a file differs'
 says 0 'a file differs from the build for' cs status
 
+# Two sites have the same list of checksums, but one lacks a file that it names.
+echo tool | tee dist/tool >amber/tool
+(cd dist && sha256sum tool) | tee {amber,basalt}/SHA256SUMS >dist/SHA256SUMS
+sums=(cs sign dist/SHA256SUMS --as openpgp --key built)
+soon 4 'SHA256SUMS names tool, and you have no copy' "${sums[@]}" --wait 2
+cp dist/tool basalt
+must "${sums[@]}" --wait "$limit"
+
 # Its second request has another name than the file.
 must cs sign dist/widget-1-*.rpm --as minisign --key ed --wait "$limit"
 soon 5 'no build confirms' cs sign dist/widget-2-*.rpm --as minisign --key ed --trusted-comment 'any text' --wait 3
