@@ -10,6 +10,7 @@
  *   <li>{@code incidents}: pausing, and finding out what was signed.
  *   <li>{@code setup}: the ceremony of a new ring, and the set-up of the recommended one.
  *   <li>{@code meeting}: the meetings of a ring of laptops.
+ *   <li>{@code minutes}: folders that prove offline what a meeting, or a key in a period, signed.
  *   <li>{@code licences}: licensing, fetching and installing software.
  *   <li>{@code service}: operating a crypto service.
  * </ul>
