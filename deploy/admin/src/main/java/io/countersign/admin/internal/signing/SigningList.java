@@ -133,15 +133,11 @@ public record SigningList(
 
   /** Returns a message about one line. */
   String at(int line, String what) {
-    return at(file, line, what);
-  }
-
-  private static String at(Path file, int line, String what) {
-    return file + ", line " + line + ": " + SafeText.line(what);
+    return SettingsReader.at(file, line, what);
   }
 
   static AdminException mistake(Path file, int line, Reason reason, String what) {
-    return new AdminException(reason, at(file, line, what));
+    return new AdminException(reason, SettingsReader.at(file, line, what));
   }
 
   AdminException mistake(int line, String what) {
