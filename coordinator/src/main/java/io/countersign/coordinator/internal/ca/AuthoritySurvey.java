@@ -14,6 +14,8 @@ import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +53,7 @@ public final class AuthoritySurvey {
   private CompletableFuture<Authority> authority(Ring.KeySet key) {
     Terms terms = Terms.of(ring, key);
     CompletableFuture<Observed<Stored>> stored =
-        bounded(service.lookUp(database -> Observed.of(stored(database, key))));
+        bounded(service.lookUp(database -> Observed.of(stored(database, ring, key))));
     Optional<CompletableFuture<Observed<Compared>>> ahead =
         Optional.of(
             bounded(
@@ -71,7 +73,13 @@ public final class AuthoritySurvey {
                 acme.map(CompletableFuture::join)));
   }
 
-  private Stored stored(CaDatabase database, Ring.KeySet key) throws IOException {
+  /** Reads a key's chain and CRL from a coordinator's directory, which need not be running. */
+  public static Stored storedIn(Path journal, Ring ring, Ring.KeySet key) throws IOException {
+    return stored(
+        new CaDatabase(new FileCaStorage(journal), journal, InstantSource.system()), ring, key);
+  }
+
+  private static Stored stored(CaDatabase database, Ring ring, Ring.KeySet key) throws IOException {
     return new Stored(
         database.chain(key).map(chain -> AuthorityFacts.Chain.of(chain, ring)),
         database.crl(key).map(crl -> AuthorityFacts.Crl.of(crl.entry().der())));

@@ -63,7 +63,7 @@ class GreetingLinkIT {
   }
 
   private static Greeting greeting(Greeting.Stage stage) {
-    return new Greeting(stage, 1, 1, Map.of(), List.of(), Map.of());
+    return new Greeting(stage, 1, 1, Map.of(), List.of(), List.of(), Map.of());
   }
 
   private GreetingLink.Received greet(TlsKeys caller, Ring knownToAda) throws Exception {

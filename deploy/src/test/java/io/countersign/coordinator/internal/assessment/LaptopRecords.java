@@ -1,6 +1,7 @@
 package io.countersign.coordinator.internal.assessment;
 
 import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
@@ -58,6 +59,11 @@ public final class LaptopRecords {
     return laptop.seats().stream()
         .map(seat -> SiteRecords.placed(records.keysOf(seat.name()), seat.kind(), seat.address()))
         .toList();
+  }
+
+  /** Returns the identity key of a laptop's requester. */
+  public IdentitySigner requesterOf(Laptop laptop) {
+    return records.identityOf(laptop.requester());
   }
 
   /** Returns the ring after a change, which the real rules for records must accept. */

@@ -142,6 +142,11 @@ public final class SiteRecords {
     return newcomers.computeIfAbsent(party, resharing::newDevice);
   }
 
+  /** Returns the identity key of a party from {@link #keysOf}. */
+  IdentitySigner identityOf(String party) {
+    return resharing.identity(party);
+  }
+
   /** Retires the site that a host has. */
   private static RingChange clearing(Ring ring, String host) {
     RingChange change = RingChange.of(ring);

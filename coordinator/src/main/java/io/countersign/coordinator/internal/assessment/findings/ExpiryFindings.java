@@ -34,6 +34,9 @@ public final class ExpiryFindings {
   /** Automatic issuers renew about 30 days before the end. */
   private static final Duration CONSOLES_AHEAD = Duration.ofDays(21);
 
+  /** The end of the year 9999. A record may hold a number that is too large for a date. */
+  private static final long LATEST_SECOND = 253_402_300_799L;
+
   private ExpiryFindings() {}
 
   /** Judges by the record alone. Revoked names are left out. */
@@ -42,22 +45,10 @@ public final class ExpiryFindings {
   }
 
   public static List<Finding> of(Ring ring, Instant now, Optional<Shares> shares) {
-    Map<String, Instant> cards = new TreeMap<>();
-    ring.record()
-        .cards()
-        .forEach((name, end) -> {
-          if (!ring.revokes(ring.agent(name).orElseThrow())
-              && end < now.plus(AHEAD).getEpochSecond()) {
-            cards.put(name, Instant.ofEpochSecond(Math.max(0, end)));
-          }
-        });
-    Map<String, Instant> certificates = new TreeMap<>();
-    for (Ring.Party party : ring.parties()) {
-      Instant end = party.tls().getNotAfter().toInstant();
-      if (!party.revoked() && end.isBefore(now.plus(AHEAD))) {
-        certificates.put(party.name(), end);
-      }
-    }
+    Map<String, Instant> cards = cardEnds(ring);
+    Map<String, Instant> certificates = certificateEnds(ring);
+    cards.values().removeIf(end -> !end.isBefore(now.plus(AHEAD)));
+    certificates.values().removeIf(end -> !end.isBefore(now.plus(AHEAD)));
     List<String> parts = new ArrayList<>(clauses("card", cards, now));
     parts.addAll(clauses("TLS certificate", certificates, now));
     if (parts.isEmpty()) {
@@ -72,6 +63,28 @@ public final class ExpiryFindings {
             stops ? State.NEEDS_STEP : State.ADVICE,
             String.join("; ", parts) + effect,
             RENEW));
+  }
+
+  /** Returns a new map with the end of each card that is not revoked, by its holder's name. */
+  public static Map<String, Instant> cardEnds(Ring ring) {
+    Map<String, Instant> ends = new TreeMap<>();
+    ring.record()
+        .cards()
+        .forEach((name, end) -> {
+          if (!ring.revokes(ring.agent(name).orElseThrow())) {
+            ends.put(name, Instant.ofEpochSecond(Math.clamp(end, 0, LATEST_SECOND)));
+          }
+        });
+    return ends;
+  }
+
+  /** Returns a new map with the end of each unrevoked party's TLS certificate, by its name. */
+  public static Map<String, Instant> certificateEnds(Ring ring) {
+    Map<String, Instant> ends = new TreeMap<>();
+    ring.parties().stream()
+        .filter(party -> !party.revoked())
+        .forEach(party -> ends.put(party.name(), party.tls().getNotAfter().toInstant()));
+    return ends;
   }
 
   /** Returns the keys of which a device lacks its quorum and has an expired card. */

@@ -16,16 +16,16 @@ import java.net.UnknownHostException;
 import java.net.http.HttpTimeoutException;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bouncycastle.util.IPAddress;
 
@@ -110,7 +110,11 @@ final class Greeter implements AutoCloseable {
 
   private void greet(InetAddress address) {
     try {
-      hear(link.greet(new InetSocketAddress(address, GreetingLink.PORT), own()));
+      Greeting call = own();
+      GreetingLink.Received answer =
+          link.greet(new InetSocketAddress(address, GreetingLink.PORT), call);
+      room.hearAnswer(answer, call.time());
+      learnFrom(answer);
       failures.put(address, "");
     } catch (ConnectException | HttpTimeoutException e) {
       failures.put(
@@ -133,22 +137,14 @@ final class Greeter implements AutoCloseable {
         && literal(call.address()).filter(InetAddress::isLoopbackAddress).isPresent()) {
       isAskedToEnd = true;
     }
-    hear(call);
+    room.hearCall(call);
+    learnFrom(call);
     return own().withRecords(recordsAfter(call.greeting().record()));
   }
 
-  private void hear(GreetingLink.Received received) {
-    room.hear(received);
-    Set<String> laptops =
-        Laptop.in(session.ring()).stream().map(Laptop::name).collect(Collectors.toSet());
-    received
-        .greeting()
-        .visits()
-        .forEach((laptop, visit) -> {
-          if (laptops.contains(laptop)) {
-            attendance.note(laptop, visit);
-          }
-        });
+  /** Takes the visits and the addresses that a greeting passes on. */
+  private void learnFrom(GreetingLink.Received received) {
+    attendance.hear(session.ring(), received.greeting().visits());
     Stream.concat(Stream.of(received.address()), received.greeting().addresses().stream())
         .flatMap(text -> literal(text).stream())
         .filter(address -> !address.isLoopbackAddress())
@@ -171,7 +167,21 @@ final class Greeter implements AutoCloseable {
         session.ring().sequence(),
         Map.of(),
         room.present().stream().map(Room.Guest::address).toList(),
+        attendees().stream().map(Laptop::name).toList(),
         attendance.all());
+  }
+
+  /**
+   * Returns the other laptops that have taken part in this meeting, even if they have left. One
+   * that this laptop has only been told of counts if it has signed that it met within the last day.
+   */
+  List<Laptop> attendees() {
+    Instant yesterday = Clock.systemUTC().instant().minus(Duration.ofDays(1));
+    return Laptop.in(session.ring()).stream()
+        .filter(laptop ->
+            room.hasSeenOpen(laptop)
+                || (room.wasToldOf(laptop) && attendance.hasMetSince(laptop.name(), yesterday)))
+        .toList();
   }
 
   private Map<Long, String> recordsAfter(long known) {

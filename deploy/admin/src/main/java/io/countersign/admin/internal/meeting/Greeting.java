@@ -11,6 +11,7 @@ import java.util.Map;
  * @param record the number of the sender's newest configuration record
  * @param laterRecords in an answer, the records that follow the caller's newest, by number
  * @param addresses the IP addresses of the other laptops that the sender hears
+ * @param attendees the laptops that have taken part in this meeting, as far as the sender knows
  * @param visits the last meeting of each laptop, as far as the sender knows
  */
 record Greeting(
@@ -19,6 +20,7 @@ record Greeting(
     long record,
     Map<Long, String> laterRecords,
     List<String> addresses,
+    List<String> attendees,
     Map<String, Attendance.Visit> visits) {
 
   /** The steps of a meeting on one laptop, in their order. */
@@ -46,6 +48,6 @@ record Greeting(
 
   /** Returns a copy that carries these records. */
   Greeting withRecords(Map<Long, String> records) {
-    return new Greeting(stage, time, record, records, addresses, visits);
+    return new Greeting(stage, time, record, records, addresses, attendees, visits);
   }
 }

@@ -3,12 +3,12 @@ package io.countersign.admin.internal.meeting;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
-import io.countersign.admin.internal.changes.policy.Names;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.setup.ceremony.OwnAddresses;
 import io.countersign.client.internal.Deadline;
+import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.coordinator.RequestView;
-import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.local.JavaCommand;
 import io.countersign.deploy.local.PrivateFiles;
@@ -17,6 +17,7 @@ import io.countersign.deploy.local.Supervision;
 import io.countersign.protocol.ceremony.internal.Laptop;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.io.DaemonThreads;
 import io.countersign.protocol.internal.text.Plural;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -33,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -47,12 +50,18 @@ public final class Meeting {
   /** The time after which the holders are told why the meeting has not opened. */
   private static final Duration USUAL_START = Duration.ofSeconds(60);
 
-  /** The longest wait in each of the two closing stages. */
-  private static final Duration CLOSING = Duration.ofSeconds(30);
+  /** The longest wait for this laptop's device, and for the present coordinators, at the end. */
+  static final Duration CLOSING = Duration.ofSeconds(90);
+
+  /** The time between two notes of this laptop's state, which the others keep if it leaves. */
+  private static final Duration NOTE_INTERVAL = Duration.ofSeconds(10);
 
   /** Said by a laptop that stops before its nodes have started. */
   static final String LEFT_EARLY =
       "This laptop has stopped without taking part. If the others are meeting, end that on one of theirs.";
+
+  private static final String NO_MAJORITY =
+      "too few laptops answer, so nothing can be signed. If the others have gone, run: countersign key meeting end";
 
   private final RingFolder folder;
   private final Session session;
@@ -61,6 +70,7 @@ public final class Meeting {
   private final Attendance attendance;
   private final Room room;
   private final Greeter greeter;
+  private final Readiness readiness;
 
   /** The other laptops that have taken part. */
   private final Set<Laptop> attended = new LinkedHashSet<>();
@@ -69,7 +79,7 @@ public final class Meeting {
   private Set<String> standingNotices = Set.of();
 
   private boolean hasOpened;
-  private long notedRecord = -1;
+  private Deadline nextNote = Deadline.after(Duration.ZERO);
 
   private Meeting(Path home, RingFolder folder, Session session, Listener listener)
       throws IOException {
@@ -80,6 +90,7 @@ public final class Meeting {
     this.attendance = new Attendance(own.attendanceFile());
     this.room = new Room(own.laptop(), InstantSource.system(), System::nanoTime);
     this.greeter = new Greeter(session, room, attendance);
+    this.readiness = new Readiness(session, own.laptop());
   }
 
   /**
@@ -87,14 +98,15 @@ public final class Meeting {
    * first.
    *
    * @param others IP addresses of other laptops; one is enough, and the first laptop needs none
+   * @return false if the ring needs a step, which the closing lines have named
    */
-  public static void attend(Path home, RingFolder folder, List<String> others, Listener listener)
+  public static boolean attend(Path home, RingFolder folder, List<String> others, Listener listener)
       throws IOException, InterruptedException {
     List<InetAddress> addresses = others.stream().map(Meeting::address).toList();
     try (Session session = Session.uncached(folder, Listener.SILENT)) {
       Meeting meeting = new Meeting(home, folder, session, listener);
       try {
-        meeting.run(addresses);
+        return meeting.run(addresses);
       } finally {
         meeting.greeter.close();
       }
@@ -110,39 +122,61 @@ public final class Meeting {
                     .formatted(Name.printable(typed))));
   }
 
-  private void run(List<InetAddress> others) throws IOException, InterruptedException {
+  private boolean run(List<InetAddress> others) throws IOException, InterruptedException {
     long known = session.ring().sequence();
     others.forEach(greeter::add);
     introduce();
     if (!gather(others)) {
       listener.progress(LEFT_EARLY);
-      return;
+      return true;
     }
     own.updateParties();
     own.writeHosts(room.hosts());
     List<Laptop> atTheEnd;
+    List<Laptop> withoutVote;
     Supervision nodes = startNodes();
     try {
       greeter.enter(Greeting.Stage.STARTING);
       if (awaitRing()) {
         greeter.enter(Greeting.Stage.OPEN);
         hasOpened = true;
+        sendImportedCertificates();
         round(List.of());
-        report(present()).opening(known, Clock.systemUTC().instant()).forEach(listener::progress);
+        report(present()).opening(known, expiries(), now()).forEach(listener::progress);
         listener.progress(
             "Leave this running, and work in another terminal. To finish, one holder runs: countersign key meeting end");
         while (!isEnding()) {
-          round(List.of());
+          round(hasMajority() ? List.of() : List.of(NO_MAJORITY));
         }
       }
       atTheEnd = present();
-      close();
+      withoutVote = close();
     } finally {
       nodes.close();
       own.deleteHosts();
     }
     own.updateParties();
-    conclude(report(atTheEnd).closing());
+    conclude(report(atTheEnd).closing(withoutVote, expiries(), now()));
+    return withoutVote.isEmpty();
+  }
+
+  /**
+   * Gives the ring the OpenPGP certificates that an import has left with this laptop's requester.
+   */
+  private void sendImportedCertificates() throws InterruptedException {
+    for (Ring.KeySet key : session.ring().keys()) {
+      if (key.record().imported() && !key.deleted()) {
+        var _ = new KeyCertificates(session.access()).ifAvailable(key.name());
+      }
+    }
+  }
+
+  private List<Expiry> expiries() {
+    return own.certificates().expiries(now(), listener::progress);
+  }
+
+  private static Instant now() {
+    return Clock.systemUTC().instant();
   }
 
   /** Shows the closing lines, and keeps them for {@link MeetingEnd}. */
@@ -222,13 +256,13 @@ public final class Meeting {
   }
 
   /**
-   * Waits until this laptop's device is up and every key can sign. Returns false if the meeting
-   * ends first.
+   * Waits until this laptop's nodes have caught up, and every key can sign. Returns false if the
+   * meeting ends first.
    */
   private boolean awaitRing() throws IOException, InterruptedException {
     Deadline usual = Deadline.after(USUAL_START);
     while (!isEnding()) {
-      Optional<String> obstacle = obstacle();
+      Optional<String> obstacle = readiness.obstacle(attendance.all().isEmpty());
       if (obstacle.isEmpty()) {
         return true;
       }
@@ -241,56 +275,64 @@ public final class Meeting {
     return false;
   }
 
-  private Optional<String> obstacle() throws InterruptedException {
-    StatusView status;
-    try {
-      status = session.api().status();
-    } catch (ApiException e) {
-      return Optional.of(
-          attendance.all().isEmpty()
-              ? "the first meeting needs every laptop. If all are here, run 'countersign status'"
-              : "no coordinator serves. Run 'countersign status', and check that TCP ports 7100, 7103 and 7443 are open");
-    }
-    boolean isOwnDown =
-        status.devices().stream()
-            .anyMatch(device ->
-                device.name().equals(own.laptop().name()) && device.state().equals("down"));
-    boolean canSign =
-        status.keys().stream()
-            .allMatch(key ->
-                key.usable() >= key.threshold()
-                    || !Names.activeKeys(session.ring()).contains(key.name()));
-    return canSign && !isOwnDown
-        ? Optional.empty()
-        : Optional.of("a device is not up. Run 'countersign status'");
-  }
-
   private boolean isEnding() {
     return greeter.isAskedToEnd()
         || room.stagesOf(attended).stream().anyMatch(Greeting.Stage::isEnding);
   }
 
-  /** Cancels this laptop's open requests, and waits until the others have done the same. */
-  private void close() throws IOException, InterruptedException {
+  /**
+   * Cancels this laptop's open requests, lets the nodes catch up, and waits until the others have
+   * done the same.
+   *
+   * @return the present laptops whose coordinators still have no vote
+   */
+  private List<Laptop> close() throws IOException, InterruptedException {
     greeter.enter(Greeting.Stage.CLOSING);
     if (hasOpened) {
       cancelOpenRequests();
     }
-    Deadline forDevice = Deadline.after(CLOSING);
-    do {
-      round(List.of());
-    } while (hasOpened && !own.isDeviceCurrent() && !forDevice.hasPassed());
+    List<Laptop> withoutVote = awaitCatchingUp();
     if (hasOpened && own.isDeviceCurrent()) {
       noteVisit();
     }
     greeter.enter(Greeting.Stage.CLOSED);
-    Deadline forOthers = Deadline.after(CLOSING);
+    Deadline forOthers = Deadline.after(CLOSING.plus(Room.SILENCE));
     while (room.stagesOf(attended).stream().anyMatch(Greeting.Stage::needsOthers)
         && !forOthers.hasPassed()) {
       round(List.of());
     }
     attendance.save();
     greeter.greetAll();
+    return withoutVote;
+  }
+
+  /**
+   * Waits until this laptop's device has the last record, and every running coordinator has a vote
+   * and the whole journal. That takes a ring that has worked, and a majority.
+   *
+   * @return the laptops whose coordinators have got no vote
+   */
+  private List<Laptop> awaitCatchingUp() throws IOException, InterruptedException {
+    Deadline limit = Deadline.after(CLOSING);
+    round(List.of());
+    while (hasOpened || !greeter.attendees().isEmpty()) {
+      CoordinatorReport coordinators = readiness.coordinators();
+      List<Laptop> running = laptopsAt(Greeting.Stage::needsOthers);
+      if (Readiness.isSettled(coordinators, running) && (!hasOpened || own.isDeviceCurrent())) {
+        break;
+      }
+      if (limit.hasPassed() || !hasMajority()) {
+        return Readiness.withoutVote(coordinators, running);
+      }
+      round(List.of("waiting until the nodes of every present laptop have caught up"));
+    }
+    return List.of();
+  }
+
+  /** Returns true if most laptops are present with their nodes started. */
+  private boolean hasMajority() {
+    return 2 * laptopsAt(stage -> stage != Greeting.Stage.GATHERING).size()
+        > Laptop.in(session.ring()).size();
   }
 
   private void cancelOpenRequests() throws InterruptedException {
@@ -341,7 +383,7 @@ public final class Meeting {
     if (greeter.stage() != Greeting.Stage.GATHERING) {
       own.writeHosts(room.hosts());
     }
-    if (hasOpened && notedRecord != session.ring().sequence() && own.isDeviceCurrent()) {
+    if (hasOpened && nextNote.hasPassed() && own.isDeviceCurrent()) {
       noteVisit();
     }
     attendance.save();
@@ -357,23 +399,41 @@ public final class Meeting {
     TimeUnit.MILLISECONDS.sleep(ROUND.toMillis());
   }
 
-  /** Notes this laptop's state, for the meetings that it will miss. */
+  /** Signs a note of this laptop's state, for the meetings that it will miss. */
   private void noteVisit() throws InterruptedException {
-    notedRecord = session.ring().sequence();
-    List<String> cards = own.cardsOfLocks().orElse(List.of());
+    long record = session.ring().sequence();
+    Optional<List<String>> former =
+        Optional.ofNullable(attendance.all().get(own.laptop().name()))
+            .filter(last -> last.hasProof() && last.record() == record)
+            .map(Attendance.Visit::cards);
+    Optional<List<String>> current = hasMajority() ? own.cardsOfLocks() : Optional.empty();
     attendance.note(
-        own.laptop().name(), new Attendance.Visit(Clock.systemUTC().millis(), notedRecord, cards));
+        own.laptop().name(),
+        new Attendance.Visit(
+                now().toEpochMilli(), record, current.or(() -> former).orElse(List.of()), "")
+            .signedBy(session.requester().identity(), session.ring(), own.laptop()));
+    nextNote = Deadline.after(NOTE_INTERVAL);
   }
 
-  /** Returns this laptop and the others that take part now. One that has left early is absent. */
+  /** Returns this laptop and the others that take part now. */
   private List<Laptop> present() {
+    return laptopsAt(any -> true);
+  }
+
+  /** Returns this laptop, and the others that take part now and are at such a stage. */
+  private List<Laptop> laptopsAt(Predicate<Greeting.Stage> wanted) {
     return Stream.concat(
             Stream.of(own.laptop()),
-            room.present().stream().map(Room.Guest::laptop).filter(attended::contains))
+            room.present().stream()
+                .filter(guest -> wanted.test(guest.greeting().stage()))
+                .map(Room.Guest::laptop)
+                .filter(attended::contains))
         .toList();
   }
 
   private MeetingReport report(List<Laptop> present) throws IOException {
-    return new MeetingReport(own.history(), present, attendance.all());
+    List<Laptop> left =
+        greeter.attendees().stream().filter(laptop -> !present.contains(laptop)).toList();
+    return new MeetingReport(own.history(), present, left, attendance.all());
   }
 }

@@ -2,10 +2,11 @@ package io.countersign.admin.internal.meeting;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Deadline;
 import io.countersign.deploy.local.RingFolder;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.internal.net.MeetingHosts;
 import io.countersign.protocol.internal.net.Network;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -15,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -24,7 +27,7 @@ import java.util.Map;
  */
 public final class MeetingEnd {
   /** Longer than both closing stages and the nodes' stop together. */
-  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Meeting.CLOSING.multipliedBy(2).plusMinutes(2);
 
   private static final Duration POLL = Duration.ofMillis(300);
 
@@ -34,18 +37,30 @@ public final class MeetingEnd {
   private MeetingEnd() {}
 
   /**
-   * Waits until the meeting has ended here, and returns its closing lines.
+   * Ends the meeting, and shows its closing lines. If something expires before the next meeting, it
+   * first asks, because the holders can extend that only while they are together.
    *
-   * @throws AdminException if it does not end in time
+   * @return false if the ring needs a step, which those lines name
+   * @throws AdminException if the holder lets the meeting go on, or it does not end in time
    */
-  public static List<String> run(Path home, RingFolder folder)
+  public static boolean run(Path home, RingFolder folder, Listener listener)
+      throws IOException, InterruptedException {
+    List<String> lines = end(home, folder, listener);
+    lines.forEach(listener::progress);
+    return lines.stream().noneMatch(MeetingReport::needsStep);
+  }
+
+  private static List<String> end(Path home, RingFolder folder, Listener listener)
       throws IOException, InterruptedException {
     Path minutes = OwnLaptop.minutesFile(folder);
     long former = minutes.toFile().lastModified();
     try (Session session = Session.open(folder)) {
-      Laptop own = new OwnLaptop(home, folder, session).laptop();
+      OwnLaptop own = new OwnLaptop(home, folder, session);
+      if (MeetingHosts.isMeetingOpen()) {
+        confirmExpiries(own, listener);
+      }
       if (!askToEnd(GreetingLink.of(session))) {
-        return List.of("No meeting runs on " + own.name() + ".");
+        return List.of("No meeting runs on " + own.laptop().name() + ".");
       }
     }
     if (!Deadline.after(TIMEOUT).await(POLL, MeetingEnd::hasEnded)) {
@@ -58,6 +73,18 @@ public final class MeetingEnd {
         : Files.readAllLines(minutes);
   }
 
+  private static void confirmExpiries(OwnLaptop own, Listener listener) {
+    Instant now = Clock.systemUTC().instant();
+    List<String> lines =
+        new ArrayList<>(Expiry.warnings(own.certificates().expiries(now, listener::progress), now));
+    if (!lines.isEmpty()) {
+      lines.add("If you end the meeting now, extending these takes another within a year.");
+      if (!listener.confirm(lines)) {
+        throw new AdminException(Reason.LOCAL, "the meeting goes on");
+      }
+    }
+  }
+
   /** Returns false if no meeting listens. */
   private static boolean askToEnd(GreetingLink link) throws IOException, InterruptedException {
     Greeting closing =
@@ -66,6 +93,7 @@ public final class MeetingEnd {
             Clock.systemUTC().millis(),
             WANTS_NO_RECORDS,
             Map.of(),
+            List.of(),
             List.of(),
             Map.of());
     try {

@@ -1,7 +1,6 @@
 package io.countersign.admin.internal.meeting;
 
 import io.countersign.admin.internal.changes.policy.Names;
-import io.countersign.coordinator.internal.assessment.findings.ExpiryFindings;
 import io.countersign.deploy.review.internal.changes.RecordTitles;
 import io.countersign.protocol.ceremony.internal.Laptop;
 import io.countersign.protocol.evidence.Ring;
@@ -12,16 +11,28 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Writes what the holders read when a meeting opens and when it ends.
  *
  * @param history the ring after each of its configuration records, from record 0 on
- * @param present the laptops that take part
+ * @param present the laptops that take part now
+ * @param left the laptops that took part, and have gone
  * @param visits each laptop's last meeting, by the laptop's name
  */
 record MeetingReport(
-    List<Ring> history, List<Laptop> present, Map<String, Attendance.Visit> visits) {
+    List<Ring> history,
+    List<Laptop> present,
+    List<Laptop> left,
+    Map<String, Attendance.Visit> visits) {
+  private static final String NEEDS_STEP = "NEEDS A STEP: ";
+
+  /** Returns true for a closing line that says that the meeting has left the ring impaired. */
+  static boolean needsStep(String line) {
+    return line.startsWith(NEEDS_STEP);
+  }
+
   /** Verifies the records, and returns the ring after each. */
   static List<Ring> replay(List<String> records, Octets genesis) {
     List<Ring> history = new ArrayList<>();
@@ -43,21 +54,31 @@ record MeetingReport(
    *
    * @param known the number of the newest record that this laptop had before the meeting
    */
-  List<String> opening(long known, Instant now) {
+  List<String> opening(long known, List<Expiry> expiries, Instant now) {
     List<String> lines = new ArrayList<>();
     if (known < ring().sequence()) {
       lines.add("This laptop has caught up with:");
       lines.addAll(changesAfter(known));
     }
-    ExpiryFindings.of(ring(), now).forEach(finding -> lines.add("warning: " + finding.sentence()));
+    lines.addAll(Expiry.warnings(expiries, now));
     lines.addAll(warnings());
     lines.add("The meeting is open. " + attendance());
     return lines;
   }
 
-  /** Returns the lines for the end, which say who has missed what. */
-  List<String> closing() {
+  /**
+   * Returns the lines for the end, which say who has missed what, and when to meet again.
+   *
+   * @param withoutVote the present laptops whose coordinators have no vote
+   */
+  List<String> closing(List<Laptop> withoutVote, List<Expiry> expiries, Instant now) {
     List<String> lines = new ArrayList<>();
+    for (Laptop laptop : left) {
+      List<String> changes = changesAfter(lastRecordOf(laptop));
+      lines.add(
+          laptop.name() + " left before the end" + (changes.isEmpty() ? "" : ", and has missed:"));
+      lines.addAll(changes);
+    }
     for (Laptop laptop : absent()) {
       Optional<Attendance.Visit> visit = Optional.ofNullable(visits.get(laptop.name()));
       List<String> changes = changesAfter(lastRecordOf(laptop));
@@ -70,6 +91,13 @@ record MeetingReport(
       lines.addAll(changes);
     }
     lines.addAll(warnings());
+    for (Laptop laptop : withoutVote) {
+      lines.add(
+          NEEDS_STEP
+              + "the coordinator of %s has no vote, so it does not count towards a majority. Before anybody leaves, start the meeting again, and follow 'countersign status'"
+                  .formatted(laptop.name()));
+    }
+    Expiry.deadline(expiries, now).ifPresent(lines::add);
     lines.add("The meeting has ended, at record %d. %s".formatted(ring().sequence(), attendance()));
     return lines;
   }
@@ -77,7 +105,7 @@ record MeetingReport(
   private String attendance() {
     return "Present: %s. %s"
         .formatted(
-            names(present),
+            names(Stream.concat(present.stream(), left.stream()).toList()),
             absent().isEmpty() ? "Nobody is absent." : "Absent: " + names(absent()) + ".");
   }
 
@@ -86,14 +114,20 @@ record MeetingReport(
   }
 
   private List<Laptop> absent() {
-    return Laptop.in(ring()).stream().filter(laptop -> !present.contains(laptop)).toList();
+    return Laptop.in(ring()).stream()
+        .filter(laptop -> !present.contains(laptop) && !left.contains(laptop))
+        .toList();
   }
 
   /** Returns the newest record that a laptop is known to have, or else the one that added it. */
   private long lastRecordOf(Laptop laptop) {
     Attendance.Visit visit = visits.get(laptop.name());
-    long joined = history.stream().takeWhile(ring -> ring.party(laptop.name()).isEmpty()).count();
-    return Math.min(ring().sequence(), Math.max(joined, visit == null ? 0 : visit.record()));
+    return Math.min(
+        ring().sequence(), Math.max(joinedAt(laptop), visit == null ? 0 : visit.record()));
+  }
+
+  private long joinedAt(Laptop laptop) {
+    return history.stream().takeWhile(ring -> ring.party(laptop.name()).isEmpty()).count();
   }
 
   private List<String> changesAfter(long known) {
@@ -107,7 +141,8 @@ record MeetingReport(
     return lines;
   }
 
-  private List<String> warnings() {
+  /** Returns the warnings about revoked and absent laptops, and about unfinished resharings. */
+  List<String> warnings() {
     List<String> lines = new ArrayList<>();
     for (Laptop laptop : Laptop.in(ring())) {
       if (ring().policy().custody().leaving().contains(laptop.name())) {
@@ -133,23 +168,30 @@ record MeetingReport(
 
   /**
    * Warns if an absent laptop's shares are one lost card from being lost. Its locks stay with the
-   * cards that opened them at its last meeting.
+   * cards that opened them at its last meeting. Unless it has signed which those were, only the
+   * cards from the time of its joining are certain.
    */
   private Optional<String> lockWarning(Laptop laptop) {
-    Map<String, String> opening = cardKeys(history.get((int) lastRecordOf(laptop)));
-    Attendance.Visit visit = visits.get(laptop.name());
-    if (visit != null && !visit.cards().isEmpty()) {
-      opening.keySet().retainAll(visit.cards());
-    }
-    long left = cardKeys(ring()).values().stream().filter(opening::containsValue).count();
+    Optional<Attendance.Visit> proved =
+        Optional.ofNullable(visits.get(laptop.name()))
+            .filter(visit -> visit.hasProof() && !visit.cards().isEmpty());
+    long record = proved.isPresent() ? lastRecordOf(laptop) : joinedAt(laptop);
+    Map<String, String> opening = cardKeys(history.get((int) record));
+    proved.ifPresent(visit -> opening.keySet().retainAll(visit.cards()));
+    long usable = cardKeys(ring()).values().stream().filter(opening::containsValue).count();
     int needed = ring().quorum(ring().swa(), laptop.name());
-    if (left > needed) {
+    if (usable > needed) {
       return Optional.empty();
     }
+    if (proved.isEmpty()) {
+      return Optional.of(
+          "warning: only %d cards are known to open the shares on %s, which need %d. Revoke or replace no further card until it has been to a meeting and unlocked its keys"
+              .formatted(usable, laptop.name(), needed));
+    }
     return Optional.of(
-        left == needed
+        usable == needed
             ? "warning: only %d cards still open the shares on %s, which need that many. Revoke or replace no further card until it has been to a meeting and unlocked its keys"
-                .formatted(left, laptop.name())
+                .formatted(usable, laptop.name())
             : "warning: too few cards are left to open the shares on %1$s. In a full meeting, run: countersign device replace %1$s --with NEW.join"
                 .formatted(laptop.name()));
   }

@@ -47,14 +47,24 @@ final class OwnLaptop {
     this.folder = folder;
     this.session = session;
     this.laptop =
-        Laptop.in(session.ring()).stream()
-            .filter(one -> one.requester().equals(session.config().requester()))
-            .findFirst()
+        find(session)
             .orElseThrow(() ->
                 new AdminException(
                     Reason.LOCAL,
                     "this machine is no laptop of ring %s. Only a ring from 'countersign ring init --holders' has meetings: name it with --ring"
                         .formatted(session.ring().name())));
+  }
+
+  /** Returns the laptop of a session's requester, if it is a laptop's. */
+  static Optional<Laptop> find(Session session) {
+    return Laptop.in(session.ring()).stream()
+        .filter(one -> one.requester().equals(session.config().requester()))
+        .findFirst();
+  }
+
+  StoredCertificates certificates() {
+    return new StoredCertificates(
+        folder.node(laptop.coordinator()).path().resolve("journal"), session.ring());
   }
 
   Laptop laptop() {

@@ -4,6 +4,7 @@ import io.countersign.protocol.ceremony.internal.Laptop;
 import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +27,7 @@ final class Room {
   private final InstantSource clock;
   private final LongSupplier nanos;
   private final Map<String, Guest> guests = new TreeMap<>();
+  private final Set<Laptop> seenOpen = new HashSet<>();
 
   /**
    * Another laptop.
@@ -46,12 +48,33 @@ final class Room {
   }
 
   /**
-   * Stores a greeting. It ignores this laptop's own, because a holder may list their own address
-   * among the others.
+   * Stores another laptop's call, unless it seems to be from the past. It may have waited while
+   * either laptop slept, so only an answer can show that a clock is behind.
    */
-  synchronized void hear(GreetingLink.Received received) {
+  synchronized void hearCall(GreetingLink.Received call) {
+    Duration ahead = Duration.ofMillis(call.greeting().time() - clock.millis());
+    if (ahead.compareTo(CLOCK_TOLERANCE.negated()) >= 0) {
+      store(call, ahead);
+    }
+  }
+
+  /**
+   * Stores an answer, unless this laptop has slept or its clock was set since it called.
+   *
+   * @param called the time of the call by this laptop's clock, in milliseconds since 1970
+   */
+  synchronized void hearAnswer(GreetingLink.Received answer, long called) {
+    long now = clock.millis();
+    if (now >= called && now - called < SILENCE.toMillis()) {
+      // The answer was made at some time between the two. This assumes the one that fits best.
+      long time = answer.greeting().time();
+      store(answer, Duration.ofMillis(time - Math.clamp(time, called, now)));
+    }
+  }
+
+  /** Ignores this laptop's own greeting, because a holder may list their own address too. */
+  private void store(GreetingLink.Received received, Duration ahead) {
     if (!received.laptop().equals(self)) {
-      Duration ahead = Duration.ofMillis(received.greeting().time() - clock.millis());
       Greeting greeting = received.greeting();
       Guest before = guests.get(received.laptop().name());
       if (before != null && greeting.laterRecords().isEmpty()) {
@@ -62,7 +85,22 @@ final class Room {
       guests.put(
           received.laptop().name(),
           new Guest(received.laptop(), received.address(), greeting, ahead, nanos.getAsLong()));
+      if (greeting.stage() == Greeting.Stage.OPEN) {
+        seenOpen.add(received.laptop());
+      }
     }
+  }
+
+  /** Returns true if the meeting has been open on that laptop while this one was there. */
+  synchronized boolean hasSeenOpen(Laptop laptop) {
+    return seenOpen.contains(laptop);
+  }
+
+  /** Returns true if another laptop of this meeting says that this one has taken part. */
+  synchronized boolean wasToldOf(Laptop laptop) {
+    return seenOpen.stream()
+        .map(teller -> guests.get(teller.name()))
+        .anyMatch(guest -> guest != null && guest.greeting().attendees().contains(laptop.name()));
   }
 
   /** Forgets a laptop and its address. */

@@ -30,7 +30,19 @@ class AttendanceTest {
         .isEmpty();
   }
 
+  @Test
+  void readsTheFileOfRelease080(@TempDir Path folder) throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("attendance.json"),
+            """
+            {"v":1,"laptops":{"bo-laptop":{"time":100,"record":2,"cards":["ada","bo"]}}}\
+            """);
+
+    assertThat(new Attendance(file).all()).containsEntry("bo-laptop", visit(100, 2));
+  }
+
   private static Attendance.Visit visit(long time, long record) {
-    return new Attendance.Visit(time, record, List.of("ada", "bo"));
+    return new Attendance.Visit(time, record, List.of("ada", "bo"), "");
   }
 }

@@ -17,12 +17,20 @@ class RoomTest {
 
   private void hear(
       String holder, long secondsAhead, Greeting.Stage stage, Map<Long, String> records) {
+    room.hearAnswer(greeting(holder, secondsAhead, stage, records, List.of()), NOW.toEpochMilli());
+  }
+
+  private static GreetingLink.Received greeting(
+      String holder,
+      long secondsAhead,
+      Greeting.Stage stage,
+      Map<Long, String> records,
+      List<String> attendees) {
     long time = NOW.plusSeconds(secondsAhead).toEpochMilli();
-    room.hear(
-        new GreetingLink.Received(
-            Laptop.of(holder),
-            "192.0.2." + holder.length(),
-            new Greeting(stage, time, 0, records, List.of(), Map.of())));
+    return new GreetingLink.Received(
+        Laptop.of(holder),
+        "192.0.2." + holder.length(),
+        new Greeting(stage, time, 0, records, List.of(), attendees, Map.of()));
   }
 
   private void hear(String holder, long secondsAhead) {
@@ -70,6 +78,40 @@ class RoomTest {
         .singleElement()
         .asString()
         .startsWith("the clock of THIS laptop is about 10 minutes ahead");
+  }
+
+  @Test
+  void greetingsThatWaitedBehindAClosedLidBlameNoClock() {
+    hear("bo", 0);
+    hear("dora", 0);
+
+    room.hearCall(greeting("bo", -600, Greeting.Stage.OPEN, Map.of(), List.of()));
+    room.hearAnswer(
+        greeting("dora", -600, Greeting.Stage.OPEN, Map.of(), List.of()),
+        NOW.minusSeconds(600).toEpochMilli());
+
+    assertThat(room.clockProblems()).isEmpty();
+    assertThat(ready()).containsExactly("bo", "dora");
+  }
+
+  @Test
+  void aCallShowsAClockThatIsAhead() {
+    room.hearCall(greeting("bo", 600, Greeting.Stage.GATHERING, Map.of(), List.of()));
+
+    assertThat(room.clockProblems()).singleElement().asString().contains("10 minutes ahead");
+  }
+
+  @Test
+  void remembersWhoTookPartAndWhomTheyNamed() {
+    room.hearCall(greeting("bo", 0, Greeting.Stage.OPEN, Map.of(), List.of("cy-laptop")));
+    room.hearCall(greeting("dora", 0, Greeting.Stage.CLOSED, Map.of(), List.of("eve-laptop")));
+    nanos += Room.SILENCE.toNanos();
+
+    assertThat(room.hasSeenOpen(Laptop.of("bo"))).isTrue();
+    assertThat(room.wasToldOf(Laptop.of("cy"))).isTrue();
+    // Dora is still closing an earlier meeting.
+    assertThat(room.hasSeenOpen(Laptop.of("dora"))).isFalse();
+    assertThat(room.wasToldOf(Laptop.of("eve"))).isFalse();
   }
 
   @Test

@@ -57,21 +57,28 @@ public final class MeetingCommands {
     RingFolder folder = options.existing();
     MeetingDate.confirm(
         date.orElseGet(() -> askForDate(options)), Clock.system(ZoneId.systemDefault()));
-    Meeting.attend(options.home(), folder, others == null ? List.of() : others, Console::say);
-    return ExitCode.DONE.code();
+    return exit(
+        Meeting.attend(options.home(), folder, others == null ? List.of() : others, Console::say));
   }
 
   @Command(
       name = "end",
       description = {
         "End the meeting on all laptops, and say who has missed what.",
-        "Each laptop cancels its open requests, and stops its nodes."
+        "At a terminal, it first asks if something expires within a year. Each laptop then cancels"
+            + " its open requests, catches up, and stops its nodes.",
+        "It exits with 5 if a present laptop's coordinator has got no vote."
       },
       mixinStandardHelpOptions = true)
-  int end(@Mixin RingOptions options) throws IOException, InterruptedException {
+  int end(@Mixin RingOptions options, @Mixin Confirmation confirmation)
+      throws IOException, InterruptedException {
     RingFolder folder = options.existing();
-    MeetingEnd.run(options.home(), folder).forEach(Console::say);
-    return ExitCode.DONE.code();
+    return exit(
+        MeetingEnd.run(options.home(), folder, confirmation.advisory(options.isNonInteractive())));
+  }
+
+  private static int exit(boolean isRingSound) {
+    return (isRingSound ? ExitCode.DONE : ExitCode.CANNOT_SUCCEED).code();
   }
 
   private static String askForDate(RingOptions options) {

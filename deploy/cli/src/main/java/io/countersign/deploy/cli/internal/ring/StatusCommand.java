@@ -5,6 +5,7 @@ import io.countersign.admin.internal.hosts.ring.LastKnownTokensAndBackups;
 import io.countersign.admin.internal.hosts.ring.NodeHost;
 import io.countersign.admin.internal.hosts.ring.RingStatus;
 import io.countersign.admin.internal.hosts.survey.CoordinatorSurvey;
+import io.countersign.admin.internal.meeting.BetweenMeetings;
 import io.countersign.admin.internal.session.Proposer;
 import io.countersign.admin.internal.session.RequesterFiles;
 import io.countersign.admin.internal.session.Session;
@@ -29,6 +30,7 @@ import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.local.internal.SharedProcess;
 import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
+import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -41,6 +43,7 @@ import picocli.CommandLine.Option;
     name = "status",
     description = {
       "Show whether the ring is healthy, and the cure if it is not.",
+      "On a laptop between meetings, it shows who last met when, and what expires when.",
       "Exit codes: 0 shown; 1 local error; 2 coordinator unreachable."
     },
     mixinStandardHelpOptions = true)
@@ -78,6 +81,10 @@ public final class StatusCommand implements PlainCommand {
 
   private int show(RingFolder folder) throws IOException, InterruptedException {
     try (Session session = who.open(options, Console::say)) {
+      Optional<BetweenMeetings> laptop = BetweenMeetings.of(options.home(), folder, session);
+      if (laptop.isPresent()) {
+        return show(laptop.get());
+      }
       RingStatus found;
       try {
         found = RingStatus.read(session, folder, Console::say);
@@ -108,6 +115,17 @@ public final class StatusCommand implements PlainCommand {
       }
       SharedProcess.notice(folder).ifPresent(out);
       ErasingNotice.lines(session.ring(), folder).forEach(out);
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private int show(BetweenMeetings laptop) throws IOException {
+    BetweenMeetings.Status status = laptop.status(Clock.systemUTC().instant());
+    if (options.json()) {
+      Console.json(status);
+    } else {
+      LaptopStatusText.lines(status).forEach(Console::print);
+      Console.print(laptop.asOf());
     }
     return ExitCode.DONE.code();
   }

@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.sign;
 
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.PublicKeyFile;
+import io.countersign.admin.internal.meeting.BetweenMeetings;
 import io.countersign.admin.internal.session.RequestOutcomes;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.signing.OpenPgpExport;
@@ -29,6 +30,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -134,8 +136,7 @@ final class PublicKeyCommand implements Callable<Integer> {
   private void printCertificate(Session session, OutputFile target, Map<String, Object> result)
       throws IOException, InterruptedException {
     Octets known =
-        new KeyCertificates(session.access())
-            .get(session.signingKey(name).name())
+        certificate(session)
             .orElseThrow(() ->
                 new CommandFailure(
                     ExitCode.LOCAL,
@@ -150,6 +151,18 @@ final class PublicKeyCommand implements Callable<Integer> {
     } else if (rpm.hasRevocation()) {
       Console.say(rpm.advice(name));
     }
+  }
+
+  /** Returns the ring's certificate of the key. Between meetings, a laptop reads its own copy. */
+  private Optional<Octets> certificate(Session session) throws IOException, InterruptedException {
+    Ring.KeySet key = session.signingKey(name);
+    Optional<BetweenMeetings> laptop =
+        BetweenMeetings.of(options.home(), options.existing(), session);
+    if (laptop.isEmpty()) {
+      return new KeyCertificates(session.access()).get(key.name());
+    }
+    Console.say(laptop.get().asOf());
+    return laptop.get().openPgp(key);
   }
 
   private void writeArmored(byte[] armored, OutputFile target, Map<String, Object> result)
