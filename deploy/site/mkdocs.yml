@@ -90,7 +90,6 @@ nav:
       - operate/older-rings.md
       - reference/release-notes.md
   - Crypto service:
-      - guides/encrypt-application-data.md
       - service/service.md
       - service/service-policy.md
       - service/service-operators.md

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Runs the commands of docs/guides/encrypt-application-data.md with its policy, and compares their output with the page.
+# Runs the guide in docs/service/service.md with its policy, and compares their output with the page.
 # VERBOSE=1 shows all output, and COLD=1 starts a process for every command.
 # shellcheck source=deploy/acceptance/scenarios/library.sh
 . "$(dirname "$0")/../scenarios/library.sh"
 # shellcheck source=deploy/acceptance/library/page.sh
 . "$(dirname "$0")/../library/page.sh"
 
-guide=$root/deploy/docs/guides/encrypt-application-data.md
+guide=$root/deploy/docs/service/service.md
 countersign() { cs "$@"; }
 mkdir "$work/step"
 cd "$work/step"
