@@ -27,7 +27,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -129,16 +131,109 @@ public final class ArchivedRequest {
     if (Files.exists(live)) {
       files.add(live);
     }
+    return listIn(files, batch, ring, serializer)
+        .orElseThrow(() ->
+            new IOException(
+                "the evidence needs the batch %s, which is not in %s: put the next archives beside it"
+                    .formatted(batch.hex(), journal)));
+  }
+
+  private static Optional<Octets> listIn(
+      List<Path> files, Octets batch, Ring ring, EventSerializer serializer) throws IOException {
     for (Path file : files) {
       Optional<Octets> list =
           read(file, batch, ring, serializer).request().flatMap(ResolvedRequest::content);
       if (list.isPresent()) {
-        return list.get();
+        return list;
       }
     }
-    throw new IOException(
-        "the evidence needs the batch %s, which is not in %s: put the next archives beside it"
-            .formatted(batch.hex(), journal));
+    return Optional.empty();
+  }
+
+  /** Receives the unverified evidence of one signature. */
+  @FunctionalInterface
+  public interface Sink {
+    /**
+     * @param list the content of its batch or grant, which the evidence may lack; empty if there is
+     *     none
+     */
+    void accept(ReleasedEvidence evidence, Octets list) throws IOException;
+  }
+
+  /**
+   * Hands over the evidence of all signatures that some keys made in a period, in one pass over
+   * each file. It leaves out the entries of a long batch whose list is in none of the files.
+   *
+   * @param since Unix seconds, inclusive like {@code until}
+   * @throws IOException if a file is not a journal, is damaged or cannot be read
+   */
+  public static void forEachSigned(
+      List<Path> files, Ring ring, List<String> keys, long since, long until, Sink sink)
+      throws IOException {
+    Map<Octets, Optional<Octets>> lists = new HashMap<>();
+    try (OfflineActorSystem system = new OfflineActorSystem()) {
+      EventSerializer serializer = new EventSerializer(system.get());
+      for (int i = 0; i < files.size(); i++) {
+        List<Path> fromHere = new ArrayList<>(files);
+        Collections.rotate(fromHere, -i);
+        EventSource source = JournalArchive.source(files.get(i));
+        EventSource.Part part =
+            new EventSource.Part(List.of(), EventSource.START, /* more= */ true);
+        while (part.more()) {
+          part = source.after(part.position(), manifest -> manifest.startsWith("signed/"));
+          for (EventSource.Event end : part.events()) {
+            long at =
+                ((RequestEvent.Signed) serializer.fromBinary(end.bytes(), end.manifest())).at();
+            if (at < since || at > until) {
+              continue;
+            }
+            RequestState stored = replayed(source.events(end.persistenceId()), ring, serializer);
+            if (!keys.contains(stored.resolved().request().key())) {
+              continue;
+            }
+            Optional<MandateState.Cover> cover = stored.mandate().cover();
+            Optional<Octets> list =
+                Optional.of(cover.map(MandateState.Cover::content).orElse(Octets.EMPTY));
+            if (cover.isPresent() && cover.get().content().length() == 0) {
+              Octets batch = cover.get().mandate().id();
+              list =
+                  lists.containsKey(batch)
+                      ? lists.get(batch)
+                      : listIn(fromHere, batch, ring, serializer);
+              lists.put(batch, list);
+            }
+            if (list.isPresent()) {
+              handOver(stored, ring, list.get(), sink);
+            }
+          }
+        }
+      }
+    }
+  }
+
+  private static RequestState replayed(
+      List<EventSource.Event> events, Ring ring, EventSerializer serializer) throws IOException {
+    RequestState stored = RequestState.EMPTY;
+    for (EventSource.Event event : events) {
+      stored =
+          stored.apply((RequestEvent) serializer.fromBinary(event.bytes(), event.manifest()), ring);
+    }
+    return stored;
+  }
+
+  /** Hands over the evidence of a signed request, or that of each entry of a slice. */
+  private static void handOver(RequestState stored, Ring ring, Octets list, Sink sink)
+      throws IOException {
+    ResolvedRequest request = stored.resolved();
+    ReleasedEvidence first = EvidenceWriter.of(stored, ring, line -> "");
+    EvidenceFile bare = first.file().withList(Octets.EMPTY);
+    for (int index = 0; index < request.requests().size(); index++) {
+      EvidenceFile own =
+          request.slice().isEmpty()
+              ? bare
+              : EvidenceWriter.ofEntry(request, bare, stored.signature().orElseThrow(), index);
+      sink.accept(new ReleasedEvidence(own, first.ringRecord()), list);
+    }
   }
 
   /**

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies an evidence file offline. The checks run in this order and stop at the first failure:
@@ -55,6 +56,9 @@ public final class EvidenceCheck {
 
   /** The content of the batch or grant, if it is given apart from the file. */
   private Optional<Octets> list = Optional.empty();
+
+  /** True if the check ends before the devices' values, which the file lacks. */
+  private boolean approvalOnly;
 
   private EvidenceCheck(EvidenceFile file, Ring ring) {
     this.file = file;
@@ -126,6 +130,22 @@ public final class EvidenceCheck {
     EvidenceCheck check = new EvidenceCheck(file, ring(file.records(), pin));
     SigningRequest asked = check.asked();
     return check.run(new Subject(asked.size(), algorithm -> asked.dochash()), Optional.empty());
+  }
+
+  /**
+   * Checks evidence {@linkplain EvidenceFile#withoutValues without values}. It proves the request
+   * and its approvals. That the devices signed is only the coordinator's word, and the findings
+   * have no signature.
+   *
+   * @param list the content of the batch or grant
+   * @param ring the trusted configuration at the time of signing
+   */
+  public static EvidenceReport approvalUnder(EvidenceFile file, Octets list, Ring ring) {
+    EvidenceCheck check = new EvidenceCheck(file, ring);
+    check.list = Optional.of(list);
+    check.approvalOnly = true;
+    SigningRequest asked = check.asked();
+    return check.run(new Subject(asked.size(), _ -> asked.dochash()), Optional.empty());
   }
 
   /**
@@ -209,7 +229,8 @@ public final class EvidenceCheck {
         mandate
             .map(one -> Use.grantSlot(one.parent().request(), use.orElseThrow().slot()))
             .orElse(OptionalInt.empty());
-    Optional<SliceCheck> slice = ofEntry.map(_ -> SliceCheck.of(ring, key, request, file));
+    Optional<SliceCheck> slice =
+        ofEntry.filter(_ -> !approvalOnly).map(_ -> SliceCheck.of(ring, key, request, file));
     AttemptCheck attempt =
         slice
             .map(SliceCheck::attempt)
@@ -226,11 +247,11 @@ public final class EvidenceCheck {
                         mandate,
                         then))
             : approvers(attempt.devices(), List.of(asked), mandate, then);
-    List<Findings.Device> devices = new ArrayList<>();
-    approvers.forEach((device, its) ->
-        devices.add(new Findings.Device(device, its.stream().map(Approver::name).toList())));
     release.requireOf(
         request, file.attempt(), attempt.devices().stream().map(Ring.Party::name).toList());
+    if (approvalOnly) {
+      return found(asked, approvers, release, mandate, null);
+    }
     Signature made;
     if (slice.isPresent()) {
       made =
@@ -247,12 +268,24 @@ public final class EvidenceCheck {
     if (slice.isEmpty() && !result.sha256().hex().equals(release.signature())) {
       throw new EvidenceException("log:released", "the coordinator logged another signature");
     }
+    return found(asked, approvers, release, mandate, made);
+  }
+
+  private EvidenceReport found(
+      SigningRequest asked,
+      Map<String, List<Approver>> approvers,
+      Release release,
+      Optional<Mandate> mandate,
+      @Nullable Signature made) {
+    List<Findings.Device> devices = new ArrayList<>();
+    approvers.forEach((device, its) ->
+        devices.add(new Findings.Device(device, its.stream().map(Approver::name).toList())));
     Findings findings =
         new Findings(
             ring.name(),
             ring.genesis(),
             ring.sequence(),
-            slice.isPresent() ? Slice.id(asked) : request.id(),
+            Slice.isOrder(request.request()) ? Slice.id(asked) : request.id(),
             asked,
             mode(asked),
             devices,
@@ -262,7 +295,7 @@ public final class EvidenceCheck {
     return new EvidenceReport(
         findings,
         approvers,
-        mandate.map(one -> cover(one, use.orElseThrow().slot())),
+        mandate.map(one -> cover(one, use().orElseThrow().slot())),
         JobFacts.facts(mandate.map(Mandate::parent).orElse(request)),
         Release.refusals(file.log()));
   }

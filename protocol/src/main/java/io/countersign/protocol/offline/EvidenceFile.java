@@ -155,6 +155,27 @@ public record EvidenceFile(
     return under(use, entrySignature());
   }
 
+  /**
+   * Returns a copy from which nobody can rebuild the signature, for one that is a secret. It keeps
+   * the request, the approvals and the coordinator's log line, which has only the signature's hash.
+   */
+  public EvidenceFile withoutValues() {
+    List<Signer> bare =
+        signers.stream()
+            .map(one ->
+                new Signer(
+                    one.device,
+                    one.approvals,
+                    Octets.EMPTY,
+                    Octets.EMPTY,
+                    Octets.EMPTY,
+                    Octets.EMPTY))
+            .toList();
+    EvidenceFile copy = new EvidenceFile(type, v, records, request, attempt, mode, row, bare, log);
+    // The entry of a slice is recognized by having a signature, so one zero byte takes its place.
+    return v == OF_SLICE ? copy.ofEntry(use().orElseThrow().slot(), Octets.of(new byte[1])) : copy;
+  }
+
   /** Returns a copy with this content of its batch or grant. */
   public EvidenceFile withList(Octets list) {
     return use().map(use -> under(new Use(use.parent(), list, use.slot()))).orElse(this);

@@ -4,6 +4,7 @@ import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.coordinator.http.internal.Request;
 import io.countersign.coordinator.internal.excerpt.ExcerptRelay;
 import io.countersign.coordinator.internal.history.HistoryPager;
+import io.countersign.protocol.ceremony.internal.Laptop;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -18,6 +19,18 @@ import java.util.concurrent.CompletionStage;
  */
 record DeviceLogRoute(Ring ring, Asker asker) {
   static final String PATH = "device-log";
+
+  /**
+   * Answers a requester, which sees only its own requests. That of a laptop sees all, to write its
+   * meeting's minutes: its laptop stores the whole journal anyway.
+   */
+  CompletionStage<Reply> readAsRequester(Request request, String requester) {
+    boolean isLaptop = Laptop.in(ring).stream().anyMatch(one -> one.requester().equals(requester));
+    return read(
+        request,
+        requester,
+        isLaptop ? HistoryPager.Sight.ALL : HistoryPager.Sight.ofRequester(requester));
+  }
 
   CompletionStage<Reply> read(Request request, String caller, HistoryPager.Sight sight) {
     LogQuestion question;

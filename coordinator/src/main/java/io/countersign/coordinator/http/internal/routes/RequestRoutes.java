@@ -79,8 +79,7 @@ final class RequestRoutes {
             DeviceLogRoute.PATH,
             () ->
                 onGet(() ->
-                    new DeviceLogRoute(setup.ring(), asker)
-                        .read(request, requester, Sight.ofRequester(requester)))),
+                    new DeviceLogRoute(setup.ring(), asker).readAsRequester(request, requester))),
         path("formats", () -> onGet(() -> history.formats(requester))),
         path("grants", () -> onGet(() -> mandates.grants(request, requester))),
         pathPrefix("ID", prefix -> oneRequest(request, prefix, requester)));

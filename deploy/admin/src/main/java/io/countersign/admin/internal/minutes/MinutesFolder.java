@@ -1,14 +1,26 @@
 package io.countersign.admin.internal.minutes;
 
+import io.countersign.admin.internal.file.VerificationException;
+import io.countersign.client.internal.DocumentDigests;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.protocol.evidence.EvidenceException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Names the files in a folder of minutes, and finds the folder of a laptop's current meeting.
@@ -19,6 +31,14 @@ import java.util.List;
 public record MinutesFolder(Path path) {
   static final String PUBLISH = "publish";
   static final String INDEX = "minutes.json";
+  static final String SIGNATURE = "minutes.jws";
+  static final String TEXT = "minutes.txt";
+
+  private static final int MOST_FILES = 200_000;
+
+  /** The files that macOS and Windows leave on a USB stick. */
+  private static final Pattern LITTER =
+      Pattern.compile("\\._.*|\\.DS_Store|Thumbs\\.db|desktop\\.ini");
 
   /** Returns the folder of the meeting that is under way, and creates it if it is new. */
   public static MinutesFolder ofMeeting(RingFolder ring) throws IOException {
@@ -49,6 +69,28 @@ public record MinutesFolder(Path path) {
     return found;
   }
 
+  /**
+   * Returns the Unix second from which these minutes of a meeting count: the start of its day, so
+   * that a laptop that came late covers all of it, or else the end of the meeting before.
+   */
+  long startOfMeeting(RingFolder ring) throws IOException {
+    LocalDate day =
+        LocalDate.parse(String.valueOf(path.getFileName()).replaceFirst("\\.\\d+$", ""));
+    long start = day.atStartOfDay(ZoneId.systemDefault()).toEpochSecond();
+    long now = Instant.now().getEpochSecond();
+    for (MinutesFolder earlier :
+        Stream.of(day.minusDays(1), day).flatMap(one -> ofDay(ring, one).stream()).toList()) {
+      try {
+        long written =
+            MinutesIndex.parse(Files.readAllBytes(earlier.path.resolve(INDEX))).written();
+        start = written <= now ? Math.max(start, written) : start;
+      } catch (NoSuchFileException | EvidenceException unfinishedOrDamaged) {
+        // These minutes then cover that meeting too.
+      }
+    }
+    return start;
+  }
+
   private static MinutesFolder numbered(RingFolder ring, LocalDate day, int number) {
     return new MinutesFolder(
         ring.path().resolve("minutes").resolve(day + (number == 1 ? "" : "." + number)));
@@ -60,6 +102,73 @@ public record MinutesFolder(Path path) {
    */
   public Path publish() {
     return path.resolve(PUBLISH);
+  }
+
+  Path firstRecord() {
+    return path.resolve("ring.jws");
+  }
+
+  Path evidence() {
+    return path.resolve("evidence");
+  }
+
+  /** Returns a file of evidence, by its number from 1. */
+  Path evidence(int number) {
+    return evidence().resolve(number + ".evidence");
+  }
+
+  Path logOf(String device) {
+    return path.resolve("logs").resolve(device);
+  }
+
+  /** Deletes what an unfinished attempt to complete the minutes has written. */
+  void deleteAllButPublish() throws IOException {
+    for (String name : List.of("logs", "evidence", "records", "ring.jws", TEXT, SIGNATURE)) {
+      PrivateFiles.deleteTree(path.resolve(name));
+    }
+  }
+
+  /**
+   * Returns the SHA-256 of each file that the index lists, by its path with {@code /}.
+   *
+   * @throws VerificationException if the folder holds a link, which is never followed
+   */
+  Map<String, String> hashes() throws IOException {
+    Path root = path.toRealPath();
+    List<Path> files;
+    try (Stream<Path> all = Files.walk(root)) {
+      files =
+          all.filter(file -> !Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS))
+              .limit(MOST_FILES + 1)
+              .toList();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+    if (files.size() > MOST_FILES) {
+      throw new IOException(
+          "%s has over %d files, too many for minutes".formatted(path, MOST_FILES));
+    }
+    Map<String, String> hashes = new TreeMap<>();
+    for (Path file : files) {
+      String name =
+          root.relativize(file).toString().replace(root.getFileSystem().getSeparator(), "/");
+      boolean isRegular = Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
+      boolean isUnlisted =
+          name.equals(INDEX)
+              || name.equals(SIGNATURE)
+              || (!name.startsWith(PUBLISH + "/")
+                  && LITTER.matcher(String.valueOf(file.getFileName())).matches());
+      if (!isRegular) {
+        throw new VerificationException(
+            VerificationException.Kind.ALTERED,
+            SafeText.line(name)
+                + " in the minutes is a link or a device: copy the files themselves");
+      }
+      if (!isUnlisted) {
+        hashes.put(name, DocumentDigests.hash("SHA-256", file).hex());
+      }
+    }
+    return hashes;
   }
 
   /** Returns true once the index is there, which is written last. */

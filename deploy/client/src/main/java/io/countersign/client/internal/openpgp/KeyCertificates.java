@@ -288,7 +288,8 @@ public record KeyCertificates(RingAccess access) {
     DurableFiles.move(temporary, file);
   }
 
-  private static Path file(Path directory, PublicKey key) {
+  /** Returns the file in which a requester with this directory keeps a key's certificate. */
+  public static Path file(Path directory, PublicKey key) {
     return directory.resolve("openpgp-" + Octets.of(key.getEncoded()).sha256().hex() + ".pgp");
   }
 

@@ -55,6 +55,16 @@ public record DeviceLogs(
   @FunctionalInterface
   public interface Source {
     LogExcerpt.Signed read(LogQuestion question) throws InterruptedException;
+
+    /** Returns the nonce for the next question. Excerpts that are kept must have a known one. */
+    default String nonce() {
+      return RemoteLog.newNonce();
+    }
+
+    /** Returns the reason for a missing excerpt in the words that the user reads. */
+    default String explain(String problem) {
+      return "the coordinator reports: " + problem;
+    }
   }
 
   /** Supplies the ring's records, from record 0. */
@@ -237,6 +247,26 @@ public record DeviceLogs(
       Map<LoggedRequest.Result, Long> counts = new TreeMap<>();
       merge.forEach(reader.andThen(one -> counts.merge(one.result(), 1L, Long::sum)));
       return Summary.of(scope, counts, reading, !isOffline());
+    }
+  }
+
+  /** Receives a request for which a device used its share. */
+  @FunctionalInterface
+  public interface UseReader {
+    /**
+     * @param couldSign false if the logs show that too few devices did so
+     */
+    void accept(LoggedRequest request, boolean couldSign);
+  }
+
+  /** Hands over each request of a scope, oldest first, without reading the history. */
+  public Coverage cover(Scope scope, UseReader reader) throws IOException, InterruptedException {
+    Reading reading = new Reading(this, scope);
+    try (Merge merge = new Merge(scope, clock.instant(), reading)) {
+      reading.into(merge);
+      merge.forEach(one ->
+          reader.accept(one, reading.couldSign(one.request().key(), one.devices(), one.time())));
+      return reading.coverage();
     }
   }
 

@@ -7,8 +7,10 @@ import io.countersign.protocol.evidence.SigningRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -101,6 +103,31 @@ record Epoch(Ring.KeySet key, long from, long to) {
             .filter(one -> devices.contains(one.name()) || doubted.contains(one.name()))
             .count()
         >= key.record().threshold();
+  }
+
+  /**
+   * Returns the time up to which enough whole logs reach, or the last second of all if they outlast
+   * this sharing. There must be no {@link #shortfall}.
+   */
+  long provenUntil(Map<String, RemoteLog> logs) {
+    Trust trust = trust(logs);
+    long end =
+        trust.devices().stream()
+            .map(name -> Objects.requireNonNull(logs.get(name)).end())
+            .sorted(Comparator.reverseOrder())
+            .toList()
+            .get(trust.needed() - 1);
+    return end >= to ? SigningRequest.LAST_SECOND : end;
+  }
+
+  /** As {@link #trust}, with only the logs that reach a time or this sharing's end. */
+  Trust trustUntil(long time, Map<String, RemoteLog> logs) {
+    Trust trust = trust(logs);
+    return new Trust(
+        trust.devices().stream()
+            .filter(name -> Objects.requireNonNull(logs.get(name)).end() >= Math.min(time, to))
+            .toList(),
+        trust.needed());
   }
 
   Trust trust(Map<String, RemoteLog> logs) {

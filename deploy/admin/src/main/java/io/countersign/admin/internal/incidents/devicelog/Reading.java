@@ -84,6 +84,20 @@ final class Reading {
     return logs.values().stream().map(log -> log.text(scope)).toList();
   }
 
+  Coverage coverage() {
+    List<String> reasons = reasons();
+    if (!reasons.isEmpty()) {
+      return new Coverage(0, List.of(), reasons, lines());
+    }
+    long until =
+        epochs.stream().mapToLong(one -> one.provenUntil(logs)).reduce(scope.until(), Math::min);
+    return new Coverage(
+        until,
+        epochs.stream().map(one -> one.trustUntil(until, logs)).distinct().toList(),
+        reasons,
+        lines());
+  }
+
   /** Returns the assumptions of a complete answer; none for an incomplete one. */
   List<Trust> trusts() {
     return reasons().isEmpty()

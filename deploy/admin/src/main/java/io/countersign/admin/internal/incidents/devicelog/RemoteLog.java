@@ -47,6 +47,12 @@ final class RemoteLog {
     this.problem = device.revoked() ? "the device has left the ring" : "";
   }
 
+  static String newNonce() {
+    byte[] nonce = new byte[16];
+    RANDOM.nextBytes(nonce);
+    return Octets.of(nonce).hex();
+  }
+
   private boolean isDistrusted() {
     return from.distrusted().contains(device.name());
   }
@@ -59,13 +65,11 @@ final class RemoteLog {
     if (++excerpts > MOST_EXCERPTS) {
       return failed("the answer is too long; ask for a shorter period");
     }
-    byte[] nonce = new byte[16];
-    RANDOM.nextBytes(nonce);
-    LogQuestion question = scope.question(device.name(), Octets.of(nonce).hex(), position);
+    LogQuestion question = scope.question(device.name(), from.source().nonce(), position);
     if (from.isOffline()) {
       StoredLog log = from.stored().get(device.name());
       return log == null
-          ? failed("no --log has it")
+          ? failed("no copy of it was given")
           : advance(log.read(from.ring(), question), log.record());
     }
     try {
@@ -88,7 +92,7 @@ final class RemoteLog {
 
   private Optional<LogExcerpt> accept(LogQuestion question, LogExcerpt.Signed answer) {
     if (!answer.problem().isEmpty()) {
-      return failed("the coordinator reports: " + answer.problem());
+      return failed(from.source().explain(answer.problem()));
     }
     LogExcerpt excerpt = answer.verified(device).orElse(null);
     if (excerpt == null || !excerpt.question().withKeys(question.keys()).equals(question)) {
@@ -132,6 +136,11 @@ final class RemoteLog {
               used,
               "the vote for a use of its share is missing; put earlier archives back into log/archive"));
     }
+  }
+
+  /** Returns the time of the last seal that was read, in Unix seconds by the device's clock. */
+  long end() {
+    return position.at();
   }
 
   /** Returns the number of the device's configuration record. */

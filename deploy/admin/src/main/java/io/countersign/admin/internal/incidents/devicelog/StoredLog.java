@@ -37,7 +37,7 @@ public record StoredLog(String device, Path folder, LogHead head, long record) {
   private static final String SEAL = "seal";
 
   /** Opens a log directory, and refuses it unless it is that of one of the ring's devices. */
-  static StoredLog of(Ring ring, Path given) throws IOException {
+  public static StoredLog of(Ring ring, Path given) throws IOException {
     Path folder = LogFolder.of(given).path();
     Map<String, LogRecord> last =
         lastEntries(folder, Set.of(GENESIS, SEAL, RecordTaker.KIND), Integer.MAX_VALUE);
@@ -88,7 +88,8 @@ public record StoredLog(String device, Path folder, LogHead head, long record) {
     return last;
   }
 
-  private static Optional<LogRecord> parse(String line) {
+  /** Returns a line's entry, or empty if the line is unfinished or damaged. */
+  public static Optional<LogRecord> parse(String line) {
     try {
       return Optional.of(LogRecord.ofLine(line));
     } catch (IllegalArgumentException unfinishedOrDamaged) {

@@ -6,7 +6,12 @@ import picocli.CommandLine.Command;
 /** {@code countersign audit}: tools for auditors. */
 @Command(
     name = "audit",
-    description = "Check audit logs, list signatures and extract evidence.",
+    description = "Check logs and minutes, list signatures, extract evidence.",
     mixinStandardHelpOptions = true,
-    subcommands = {AuditVerifyCommand.class, AuditEvidenceCommand.class, SignaturesCommand.class})
+    subcommands = {
+      AuditVerifyCommand.class,
+      AuditEvidenceCommand.class,
+      SignaturesCommand.class,
+      AuditMinutesCommand.class
+    })
 public final class AuditCommands {}

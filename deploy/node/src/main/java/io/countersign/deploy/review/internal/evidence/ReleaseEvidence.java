@@ -256,10 +256,13 @@ public final class ReleaseEvidence {
     attempts.add(entry);
   }
 
-  /** Adds the evidence of a batch's entry. All entries must be of one ring. */
+  /**
+   * Adds the evidence of a signature. All entries must be of one ring. Those of a release are made
+   * under a batch; minutes also have others, whose batch and list are empty texts.
+   */
   public synchronized void put(String path, SplitEvidence evidence) {
     EvidenceFile file = evidence.file();
-    Use use = file.use().orElseThrow(() -> new EvidenceException(CHECK, "is of no batch"));
+    Use use = file.use().orElse(new Use("", Octets.EMPTY, 0));
     Integer known =
         attemptNumbers.putIfAbsent(List.of(file.signedRequest(), file.log()), attempts.size());
     if (known == null) {
@@ -345,6 +348,9 @@ public final class ReleaseEvidence {
             entry.row(),
             entry.signers().stream().map(this::unpacked).toList(),
             entry.log());
+    if (text(entry.batch()).isEmpty()) {
+      return new SplitEvidence(file, Octets.EMPTY);
+    }
     EvidenceFile covered = file.under(new Use(text(entry.batch()), Octets.EMPTY, found.slot()));
     return new SplitEvidence(
         found.signature().length() == 0

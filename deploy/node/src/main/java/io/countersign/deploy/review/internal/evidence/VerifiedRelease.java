@@ -143,7 +143,13 @@ public record VerifiedRelease(
     for (String label : release.paths()) {
       SplitEvidence evidence = release.get(label);
       EvidenceReport report = report(label, evidence, rings.of(evidence.file().records()));
-      EvidenceReport.Cover cover = report.cover().orElseThrow();
+      EvidenceReport.Cover cover =
+          report
+              .cover()
+              .orElseThrow(() ->
+                  new EvidenceException(
+                      "batch:release",
+                      "the file has a signature of no release: check minutes with 'countersign audit minutes'"));
       byBatch
           .computeIfAbsent(
               cover.request(),

@@ -1,0 +1,280 @@
+package io.countersign.admin.internal.minutes;
+
+import io.countersign.admin.internal.file.EvidenceFiles;
+import io.countersign.admin.internal.incidents.devicelog.Coverage;
+import io.countersign.admin.internal.minutes.Minutes.Entry;
+import io.countersign.admin.internal.minutes.Minutes.Proof;
+import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.openpgp.KeySignature;
+import io.countersign.deploy.review.internal.Headline;
+import io.countersign.deploy.review.internal.Page;
+import io.countersign.deploy.review.internal.Review;
+import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.deploy.review.internal.documents.KeySignatureReview;
+import io.countersign.deploy.review.internal.evidence.ReleaseEvidence;
+import io.countersign.deploy.review.internal.evidence.SplitEvidence;
+import io.countersign.protocol.evidence.AgentKind;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.FileSubject;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.node.LogExcerpt;
+import io.countersign.protocol.internal.text.Plural;
+import io.countersign.protocol.offline.EvidenceCheck;
+import io.countersign.protocol.offline.EvidenceReport;
+import io.countersign.protocol.offline.Findings;
+import io.countersign.protocol.offline.Subject;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Works out what the evidence and the logs in a folder of minutes prove. Evidence proves each
+ * signature. The logs prove that none is left out: a signature takes t of a key's n devices, so one
+ * of any n - t + 1 whole logs has it. {@link MinutesVerifier} checks the folder's files first.
+ */
+final class MinutesCheck {
+  private static final long SKEW = SignedRequest.CLOCK_SKEW_SECONDS;
+  private static final int MOST_FAULTS = 20;
+
+  private final MinutesFolder folder;
+  private final MinutesIndex index;
+  private final RingHistory rings;
+  private final Map<String, Entry> proven = new LinkedHashMap<>();
+  private final Set<String> secret = new HashSet<>();
+  private final Set<String> keysThatSigned = new HashSet<>();
+  private final List<String> lacks = new ArrayList<>();
+  private final List<String> faults = new ArrayList<>();
+
+  MinutesCheck(MinutesFolder folder, MinutesIndex index, RingHistory rings) {
+    this.folder = folder;
+    this.index = index;
+    this.rings = rings;
+  }
+
+  Minutes run() throws IOException, InterruptedException {
+    Ring ring = rings.latest();
+    if (!index.keys().stream().allMatch(key -> ring.key(key).isPresent())) {
+      throw new EvidenceException(MinutesIndex.CHECK, "the index names a key that the ring lacks");
+    }
+    for (int number = 1; Files.exists(folder.evidence(number)); number++) {
+      ReleaseEvidence file = EvidenceFiles.readRelease(folder.evidence(number));
+      file.paths().forEach(label -> take(file, label));
+    }
+    List<Entry> entries = new ArrayList<>();
+    Set<String> logged = new HashSet<>();
+    Coverage coverage = readLogs(entries, logged);
+    for (Entry one : proven.values()) {
+      boolean isLogged = logged.contains(one.request().id());
+      if (isLogged || (index.since() <= one.time() && one.time() <= index.until())) {
+        entries.add(one);
+      }
+      if (!isLogged && index.since() + SKEW < one.time() && one.time() < coverage.until() - SKEW) {
+        fault(
+            "request %s was signed, but whole logs lack it, so a device is dishonest"
+                .formatted(one.request().id()));
+      }
+    }
+    entries.sort(Comparator.comparingLong(Entry::time).thenComparing(one -> one.request().under()));
+    noteGapsOf(coverage);
+    boolean complete = lacks.isEmpty() && faults.isEmpty();
+    noteMissingEvidence(entries);
+    Map<String, String> publish = new TreeMap<>(index.files());
+    publish.keySet().removeIf(path -> !path.startsWith(MinutesFolder.PUBLISH + "/"));
+    return new Minutes(
+        ring.name(),
+        ring.genesis().hex(),
+        "",
+        index.keys(),
+        index.requester(),
+        index.since(),
+        hasEnd() ? index.until() : null,
+        index.meeting(),
+        publish,
+        entries,
+        complete,
+        coverage.until() < index.since() ? 0 : coverage.until(),
+        coverage.trusts(),
+        coverage.logs(),
+        lacks,
+        faults);
+  }
+
+  /** Returns true if {@link #run} has verified a signature against nothing but this public key. */
+  boolean hasSignatureOf(String key) {
+    return keysThatSigned.contains(key);
+  }
+
+  private boolean hasEnd() {
+    return index.until() < SigningRequest.LAST_SECOND;
+  }
+
+  /** Notes the id of each logged request, and adds an entry for each that has no evidence. */
+  private Coverage readLogs(List<Entry> entries, Set<String> logged)
+      throws IOException, InterruptedException {
+    try {
+      return new KeptLogs(folder, rings.latest(), rings.records(), index.nonce())
+          .kept()
+          .cover(
+              index.scope(),
+              (one, couldSign) -> {
+                logged.add(one.request().id());
+                if (!proven.containsKey(one.request().id())) {
+                  entries.add(
+                      new Entry(
+                          one.request(),
+                          one.time(),
+                          couldSign ? Proof.LOGGED : Proof.UNFINISHED,
+                          "",
+                          one.approvers(),
+                          one.devices()));
+                }
+              });
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  private void take(ReleaseEvidence file, String label) {
+    try {
+      SplitEvidence evidence = file.get(label);
+      int records = evidence.file().records().size();
+      if (records < 1 || records > rings.rings().size()) {
+        throw new EvidenceException(
+            "evidence:missing", "the minutes lack its configuration record");
+      }
+      Entry entry = verified(evidence, rings.rings().get(records - 1));
+      if (index.keys().contains(entry.request().key())) {
+        proven.put(entry.request().id(), entry);
+      }
+    } catch (EvidenceException | CheckFailed e) {
+      fault("the evidence of %s does not verify: %s".formatted(label, e.getMessage()));
+    }
+  }
+
+  private Entry verified(SplitEvidence evidence, Ring ring) {
+    SigningRequest asked = evidence.request();
+    boolean hasValues =
+        evidence.file().signers().stream().anyMatch(signer -> signer.y().length() > 0);
+    // An Ed25519 key signs the hash of a key signature's packets.
+    Optional<Octets> message =
+        KeySignature.behind(asked)
+            .map(packets -> DocumentDigests.hash("SHA-512", packets.toByteArray()));
+    EvidenceReport report =
+        hasValues
+            ? evidence.report(
+                ring,
+                new Subject(asked.size(), _ -> asked.dochash(), () -> message),
+                Optional.empty())
+            : EvidenceCheck.approvalUnder(evidence.file(), evidence.list(), ring);
+    Findings found = report.findings();
+    if (hasValues && (message.isPresent() || KeyType.of(asked.algorithm()).signsDigest())) {
+      keysThatSigned.add(asked.key());
+    }
+    if (SecretSignatures.includes(asked)) {
+      secret.add(found.requestId().hex());
+    }
+    FileSubject subject = asked.subject();
+    return new Entry(
+        new LogExcerpt.Request(
+            found.requestId().hex(),
+            asked.key(),
+            asked.purpose(),
+            asked.requester(),
+            asked.name(),
+            asked.digest(),
+            subject == null || message.isPresent() ? "" : subject.sha256(),
+            report.cover().map(EvidenceReport.Cover::request).orElse(""),
+            report
+                .cover()
+                .filter(cover -> RequestKind.of(cover.kind()) == RequestKind.GRANT)
+                .isPresent()),
+        found.at().getEpochSecond(),
+        hasValues ? Proof.SIGNED : Proof.APPROVED,
+        message
+            .flatMap(
+                signed -> KeySignatureReview.of(ring, asked, signed, new Page(/* full= */ false)))
+            .flatMap(Review::headline)
+            .map(Headline::sentence)
+            .orElse(""),
+        report.approvers().values().stream()
+            .flatMap(List::stream)
+            .map(MinutesCheck::who)
+            .distinct()
+            .sorted()
+            .toList(),
+        found.devices().stream().map(Findings.Device::name).sorted().toList());
+  }
+
+  private static String who(EvidenceReport.Approver one) {
+    return one.via().map(via -> String.join(" and ", via.by()) + " for ").orElse("")
+        + one.name()
+        + (one.kind() == AgentKind.MACHINE ? " (machine)" : "");
+  }
+
+  private void fault(String text) {
+    if (faults.size() <= MOST_FAULTS) {
+      faults.add(faults.size() < MOST_FAULTS ? SafeText.line(text, 1000) : "there are more faults");
+    }
+  }
+
+  /** Notes each reason why the period may have further signatures. */
+  private void noteGapsOf(Coverage coverage) {
+    lacks.addAll(coverage.reasons());
+    if (lacks.isEmpty() && coverage.until() < (hasEnd() ? index.until() : index.since())) {
+      lacks.add(
+          "too few logs reach beyond %s: collect the minutes again later, or end the period there with --until"
+              .formatted(Instant.ofEpochSecond(coverage.until())));
+    }
+    if (!index.requester().isEmpty() && hasOtherRequesters(rings.latest())) {
+      lacks.add(
+          "only the requests of %s are covered: collect the minutes with an approver's --card, or --from the nodes' directories"
+              .formatted(index.requester()));
+    }
+  }
+
+  /** Counts people too, who propose changes of the ring under their own names. */
+  private boolean hasOtherRequesters(Ring ring) {
+    return ring.parties().stream()
+            .anyMatch(party ->
+                party.role().submitsRequests()
+                    && party.role() != Role.COORDINATOR
+                    && !party.name().equals(index.requester()))
+        || ring.record().agents().stream()
+            .anyMatch(agent -> ring.policy().person(agent.name()).isPresent());
+  }
+
+  private void noteMissingEvidence(List<Entry> entries) {
+    long count =
+        entries.stream()
+            .filter(one ->
+                switch (one.proof()) {
+                  case SIGNED, UNFINISHED -> false;
+                  case APPROVED -> !secret.contains(one.request().id());
+                  case LOGGED ->
+                      !SecretSignatures.includes(one.request().purpose(), one.request().name());
+                })
+            .count();
+    if (count > 0) {
+      lacks.add(
+          "the evidence of %s is missing, as after a restore or when archives were moved: collect the minutes again, with --from the journals or archives of that time"
+              .formatted(Plural.count(count, "possible signature")));
+    }
+  }
+}
