@@ -11,6 +11,7 @@ import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
@@ -160,6 +161,11 @@ public final class RingAccess implements AutoCloseable {
 
   public String requester() {
     return requester;
+  }
+
+  /** Signs a statement with the requester's identity key. */
+  public Jws signed(String type, byte[] payload) {
+    return Jws.sign("ES256", type, identity.publicKey().serial(), payload, identity::sign);
   }
 
   public Coordinators coordinators() {

@@ -1,18 +1,15 @@
 package io.countersign.deploy.keyfile;
 
+import io.countersign.client.FormatException;
+import io.countersign.client.internal.openpgp.SecretExport;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.bouncycastle.bcpg.PacketTags;
-import org.bouncycastle.openpgp.PGPSecretKeyRing;
-import org.bouncycastle.openpgp.bc.BcPGPObjectFactory;
 
 /**
  * Finds the secret keys in an OpenPGP file, armored or binary. Its copies of them cannot be wiped.
@@ -41,25 +38,19 @@ final class OpenPgpPackets {
     return tag == PacketTags.SECRET_KEY || tag == PacketTags.PUBLIC_KEY;
   }
 
-  static List<PGPSecretKeyRing> secretRings(byte[] file) {
-    List<PGPSecretKeyRing> rings = new ArrayList<>();
+  static SecretExport secretKeys(byte[] file) {
+    SecretExport export;
     try {
-      BcPGPObjectFactory objects = new BcPGPObjectFactory(isBinary(file) ? file : decoded(file));
-      for (Object one = objects.nextObject(); one != null; one = objects.nextObject()) {
-        if (one instanceof PGPSecretKeyRing ring) {
-          rings.add(ring);
-        }
-      }
-    } catch (IOException | RuntimeException e) {
-      // The library throws many unchecked types, whose messages could quote key bytes.
+      export = new SecretExport(isBinary(file) ? file : decoded(file));
+    } catch (FormatException | IllegalArgumentException e) {
       throw damaged();
     }
-    if (rings.isEmpty()) {
+    if (!export.hasSecretKey()) {
       throw new CheckFailed(
           "import:type",
           "it holds no secret OpenPGP key: give the output of 'gpg --export-secret-keys KEY'");
     }
-    return rings;
+    return export;
   }
 
   private static byte[] decoded(byte[] file) {

@@ -2,6 +2,7 @@ package io.countersign.deploy.keyfile;
 
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
+import io.countersign.client.internal.openpgp.SecretExport;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.internal.ed25519.Scalars;
@@ -17,21 +18,17 @@ import java.security.spec.RSAPrivateCrtKeySpec;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.bouncycastle.bcpg.BCPGKey;
 import org.bouncycastle.bcpg.EdSecretBCPGKey;
-import org.bouncycastle.bcpg.PublicKeyPacket;
 import org.bouncycastle.bcpg.RSASecretBCPGKey;
 import org.bouncycastle.bcpg.S2K;
 import org.bouncycastle.bcpg.SecretKeyPacket;
 import org.bouncycastle.bcpg.sig.KeyFlags;
 import org.bouncycastle.openpgp.PGPException;
 import org.bouncycastle.openpgp.PGPSecretKey;
-import org.bouncycastle.openpgp.PGPSecretKeyRing;
 import org.bouncycastle.openpgp.operator.bc.BcPBESecretKeyDecryptorBuilder;
 import org.bouncycastle.openpgp.operator.bc.BcPGPDigestCalculatorProvider;
 import org.bouncycastle.util.BigIntegers;
@@ -50,7 +47,7 @@ record OpenPgpSecretKey(
    * @param wanted the end of its fingerprint in upper case, or empty for the only one that fits
    */
   static OpenPgpSecretKey choose(byte[] file, String wanted) {
-    List<OpenPgpSecretKey> all = all(OpenPgpPackets.secretRings(file));
+    List<OpenPgpSecretKey> all = all(OpenPgpPackets.secretKeys(file));
     List<OpenPgpSecretKey> usable =
         all.stream()
             .filter(one -> one.obstacle().isEmpty() && one.key.fingerprint().endsWith(wanted))
@@ -82,36 +79,26 @@ record OpenPgpSecretKey(
             .collect(Collectors.joining("\n  ", problem + ". It holds:\n  ", "")));
   }
 
-  private static List<OpenPgpSecretKey> all(List<PGPSecretKeyRing> found) {
-    List<PGPSecretKeyRing> rings =
-        found.stream()
-            .filter(ring -> ring.getPublicKey().getVersion() == PublicKeyPacket.VERSION_4)
-            .toList();
-    if (rings.isEmpty()) {
+  private static List<OpenPgpSecretKey> all(SecretExport export) {
+    if (!export.hasVersion4()) {
       throw new CheckFailed("import:type", "only OpenPGP keys of version 4 can be imported");
     }
-    Map<String, OpenPgpCertificate> certificates = new LinkedHashMap<>();
     try {
-      for (PGPSecretKeyRing ring : rings) {
-        OpenPgpCertificate one = OpenPgpCertificate.of(ring.toCertificate());
-        certificates.merge(one.primary().fingerprint(), one, OpenPgpCertificate::merge);
-      }
-    } catch (FormatException | IllegalArgumentException e) {
+      return export.certificates().stream()
+          .flatMap(one ->
+              one.keys().stream().map(key -> new OpenPgpSecretKey(one, key, secretOf(key, export))))
+          .toList();
+    } catch (FormatException e) {
       throw OpenPgpPackets.damaged();
     }
-    return certificates.values().stream()
-        .flatMap(one ->
-            one.keys().stream().map(key -> new OpenPgpSecretKey(one, key, secretOf(key, rings))))
-        .toList();
   }
 
-  private static Optional<PGPSecretKey> secretOf(
-      OpenPgpCertificate.Key key, List<PGPSecretKeyRing> rings) {
-    return rings.stream()
-        .map(ring -> ring.getSecretKey(key.packet().getFingerprint()))
+  /** Reads only the secrets of keys that a ring could hold. */
+  private static Optional<PGPSecretKey> secretOf(OpenPgpCertificate.Key key, SecretExport export) {
+    return key.material().stream()
+        .flatMap(any -> export.secretsOf(key).stream())
         .filter(one ->
-            one != null
-                && !one.isPrivateKeyEmpty()
+            !one.isPrivateKeyEmpty()
                 && (one.getS2K() == null || one.getS2K().getType() != S2K.GNU_DUMMY_S2K))
         .findFirst();
   }

@@ -3,6 +3,7 @@ package io.countersign.deploy.node;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
+import io.countersign.client.internal.openpgp.SignedCopy;
 import io.countersign.coordinator.internal.ca.OpenPgpStore;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -26,14 +27,14 @@ final class OpenPgpEntries implements OpenPgpStore.Reader {
             "the key is under primary key %s already: to change that, run 'countersign key openpgp set' with --replace"
                 .formatted(all.get(0).primary().fingerprint()));
       }
-      return entries(all.get(0));
+      return entries(all.get(0), SignedCopy.stored(all.get(0), copies));
     } catch (FormatException e) {
       throw new EvidenceException(OpenPgpStore.CHECK, String.valueOf(e.getMessage()));
     }
   }
 
-  private static Map<String, OpenPgpStore.Entry> entries(OpenPgpCertificate certificate) {
-    Octets encoded = Octets.of(certificate.encoded());
+  private static Map<String, OpenPgpStore.Entry> entries(
+      OpenPgpCertificate certificate, Octets encoded) {
     Map<String, OpenPgpStore.Entry> entries = new HashMap<>();
     for (PublicKey material :
         certificate.keys().stream().flatMap(key -> key.material().stream()).toList()) {

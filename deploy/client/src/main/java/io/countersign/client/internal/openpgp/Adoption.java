@@ -6,7 +6,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -127,12 +126,9 @@ public record Adoption(OpenPgpCertificate certificate, SigningKey subkey) {
   }
 
   private List<PGPSignature> bindings() {
-    List<PGPSignature> all = new ArrayList<>();
-    bound()
-        .ifPresent(key ->
-            key.packet()
-                .getSignaturesOfType(PGPSignature.SUBKEY_BINDING)
-                .forEachRemaining(all::add));
-    return all.stream().filter(Adoption::allowsSigning).toList();
+    return bound().stream()
+        .flatMap(key -> certificate.signaturesOver(KeyPacket.of(key.packet())).stream())
+        .filter(one -> one.getSignatureType() == PGPSignature.SUBKEY_BINDING && allowsSigning(one))
+        .toList();
   }
 }

@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import org.bouncycastle.bcpg.PacketTags;
 import org.bouncycastle.bcpg.SignatureSubpacketTags;
@@ -16,7 +17,6 @@ import org.bouncycastle.openpgp.PGPPublicKey;
 import org.bouncycastle.openpgp.PGPSignature;
 import org.bouncycastle.openpgp.operator.PGPDigestCalculator;
 import org.bouncycastle.openpgp.operator.bc.BcPGPDigestCalculatorProvider;
-import org.bouncycastle.util.Arrays;
 
 /**
  * Re-encodes an OpenPGP certificate so that it holds only what its own keys have signed. A
@@ -29,21 +29,20 @@ final class CanonicalCertificate {
   private static final int HASHED_AREA = 4;
 
   private static final int PREFIX_BYTES = 2;
-  private static final byte USER_ID_PREFIX = (byte) 0xb4;
 
   private CanonicalCertificate() {}
 
-  /** Returns the primary key, and the user IDs and subkeys that it has signed. */
+  /** Returns the primary key, and the user IDs, photos and subkeys that it has signed. */
   static Octets of(OpenPgpCertificate certificate) {
     PGPPublicKey primary = certificate.primary().packet();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try {
-      byte[] key = KeySignature.over(primary.getPublicKeyPacket());
-      byte[] signed = key;
+      List<KeyPacket> packets = KeyPacket.split(certificate.selfSigned());
+      byte[] signed = new byte[0];
       Optional<PGPPublicKey> subkey = Optional.empty();
-      for (KeyPacket packet : KeyPacket.split(certificate.encoded())) {
+      for (KeyPacket packet : packets) {
         if (packet.tag() != PacketTags.SIGNATURE) {
-          signed = Arrays.concatenate(key, hashInput(packet));
+          signed = packet.hashedUnder(packets.getFirst());
           subkey = packet.tag() == PacketTags.PUBLIC_SUBKEY ? packet.key() : Optional.empty();
           out.write(packet.encoded());
           continue;
@@ -65,21 +64,6 @@ final class CanonicalCertificate {
     return Octets.of(out.toByteArray());
   }
 
-  /** Returns what a signature over this part hashes after the primary key (RFC 9580, 5.2.4). */
-  private static byte[] hashInput(KeyPacket part) {
-    byte[] body = part.body().toByteArray();
-    return switch (part.tag()) {
-      case PacketTags.PUBLIC_SUBKEY -> OpenPgpKey.hashed(body);
-      case PacketTags.USER_ID ->
-          ByteBuffer.allocate(1 + Integer.BYTES + body.length)
-              .put(USER_ID_PREFIX)
-              .putInt(body.length)
-              .put(body)
-              .array();
-      default -> new byte[0];
-    };
-  }
-
   /**
    * Returns the subpacket that embeds the subkey's back-signature, by which the subkey accepts its
    * primary key. It is empty if there is no valid one, or if the hashed area has it already.
@@ -97,12 +81,14 @@ final class CanonicalCertificate {
         return new byte[0];
       }
     }
-    // Encoding it again drops whatever follows its value.
-    KeyPacket reencoded = KeyPacket.split(back.get().signature().orElseThrow().getEncoded()).get(0);
+    KeyPacket clean = back.get();
+    Optional<PGPSignature> ofVersion4 = clean.signature();
+    // Encoding it again drops whatever follows its value. One of version 5 has nothing to drop.
+    if (ofVersion4.isPresent()) {
+      clean = rebuilt(KeyPacket.split(ofVersion4.get().getEncoded()).get(0), signed, new byte[0]);
+    }
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new EmbeddedSignature(
-            false, false, rebuilt(reencoded, signed, new byte[0]).body().toByteArray())
-        .encode(out);
+    new EmbeddedSignature(false, false, clean.body().toByteArray()).encode(out);
     return out.toByteArray();
   }
 

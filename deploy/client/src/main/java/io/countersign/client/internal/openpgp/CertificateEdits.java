@@ -8,28 +8,30 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.bouncycastle.bcpg.BCPGInputStream;
-import org.bouncycastle.bcpg.PublicKeyPacket;
+import org.bouncycastle.bcpg.PacketTags;
 import org.bouncycastle.bcpg.SignatureSubpacket;
 import org.bouncycastle.bcpg.SignatureSubpacketTags;
+import org.bouncycastle.bcpg.SymmetricKeyAlgorithmTags;
+import org.bouncycastle.bcpg.sig.Features;
 import org.bouncycastle.bcpg.sig.KeyExpirationTime;
 import org.bouncycastle.bcpg.sig.KeyFlags;
 import org.bouncycastle.bcpg.sig.NotationData;
+import org.bouncycastle.bcpg.sig.PreferredAlgorithms;
 import org.bouncycastle.bcpg.sig.PrimaryUserID;
 import org.bouncycastle.bcpg.sig.RevocationReason;
 import org.bouncycastle.bcpg.sig.RevocationReasonTags;
+import org.bouncycastle.bcpg.sig.SignatureExpirationTime;
 import org.bouncycastle.openpgp.PGPException;
 import org.bouncycastle.openpgp.PGPPublicKey;
-import org.bouncycastle.openpgp.PGPPublicKeyRing;
 import org.bouncycastle.openpgp.PGPSignature;
 import org.bouncycastle.openpgp.PGPSignatureSubpacketGenerator;
 import org.bouncycastle.openpgp.operator.bc.BcPGPContentVerifierBuilderProvider;
@@ -52,7 +54,24 @@ public record CertificateEdits(
           SignatureSubpacketTags.PRIMARY_USER_ID,
           SignatureSubpacketTags.EMBEDDED_SIGNATURE);
 
-  private static final String SALT = "salt@notations.sequoia-pgp.org";
+  /** Notations that belong to one signature: sq's salt, and the version of GnuPG that made it. */
+  private static final Set<String> NOTATIONS_NOT_COPIED =
+      Set.of("salt@notations.sequoia-pgp.org", "manu");
+
+  private static final int ENCRYPTS = KeyFlags.ENCRYPT_COMMS | KeyFlags.ENCRYPT_STORAGE;
+
+  /** What a key that can be encrypted to must state. gpg 2.2 would otherwise use 3DES. */
+  private static final List<SignatureSubpacket> FOR_ENCRYPTION =
+      List.of(
+          new PreferredAlgorithms(
+              SignatureSubpacketTags.PREFERRED_SYM_ALGS,
+              false,
+              new int[] {
+                SymmetricKeyAlgorithmTags.AES_256,
+                SymmetricKeyAlgorithmTags.AES_192,
+                SymmetricKeyAlgorithmTags.AES_128
+              }),
+          new Features(false, Features.FEATURE_MODIFICATION_DETECTION));
 
   /**
    * The reason for revoking a key. Only after a compromise do all verifiers reject its earlier
@@ -70,19 +89,33 @@ public record CertificateEdits(
     }
   }
 
-  /** A new signature, and its place in the certificate. */
+  /**
+   * A new signature, and its place in the certificate.
+   *
+   * @param part the packet that it follows: the key, or one of its user IDs or photos
+   */
   public record Edit(
       String what,
       KeySignature signature,
       PGPPublicKey key,
-      Optional<Octets> userId,
+      KeyPacket part,
       List<SignatureSubpacket> unhashed) {
     public ToBeSigned toBeSigned() {
       return signature.toBeSigned(what);
     }
 
+    /** Returns true if a request has room for the bytes that its approvers must see. */
+    public boolean canBeShown() {
+      return signature.canBeShown();
+    }
+
+    /** Returns the bytes of the user ID or photo that it is about. */
+    public Optional<Octets> userId() {
+      return part.key().isPresent() ? Optional.empty() : Optional.of(part.body());
+    }
+
     Edit at(Instant time) {
-      return new Edit(what, signature.at(time), key, userId, unhashed);
+      return new Edit(what, signature.at(time), key, part, unhashed);
     }
   }
 
@@ -101,14 +134,24 @@ public record CertificateEdits(
       return rebind(key, end, back);
     }
     // Programs differ in which self-signature they take the expiry from.
-    List<Edit> all = new ArrayList<>();
-    for (UserId one : certificate.userIds()) {
-      List<SignatureSubpacket> fields = renewed(one.certification(), key, end);
-      if (all.isEmpty()) {
-        fields.add(new PrimaryUserID(false, true));
+    List<Edit> photos = new ArrayList<>();
+    Instant earliest = now;
+    for (UserId photo : certificate.photos(now)) {
+      PGPSignature old = photo.certification();
+      KeyPacket part = new KeyPacket(PacketTags.USER_ATTRIBUTE, photo.raw());
+      Edit edit = successor("set the expiry", part, old, now, renewed(old, key, end));
+      if (edit.canBeShown()) {
+        photos.add(edit);
+      } else if (old.getHashedSubPackets().getKeyExpirationTime() != 0) {
+        // gpg takes the newest signature that states an expiry, so only a date can outrank this.
+        if (end.isEmpty()) {
+          throw new FormatException(
+              "the key's photo states the old expiry, which gpg would keep, and is too large to show to approvers: give a distant date instead of 'never', such as 2100-01-01");
+        }
+        earliest = Collections.max(List.of(earliest, after(old)));
       }
-      all.add(overUserId("set the expiry", one.raw(), after(one.certification()), fields));
     }
+    List<Edit> all = restated("set the expiry", end, earliest, canBeEncryptedTo());
     Optional<PGPSignature> direct = direct();
     if (direct.isPresent()) {
       all.add(
@@ -121,9 +164,51 @@ public record CertificateEdits(
               List.of()));
     }
     if (all.isEmpty()) {
-      throw noSelfSignature();
+      throw certificate.userIds().isEmpty()
+          ? noSelfSignature()
+          : new FormatException(
+              "every user ID of the key has expired: bring one back with 'countersign key openpgp add-user-id'");
+    }
+    all.addAll(photos);
+    return all;
+  }
+
+  /**
+   * Signs each current user ID again. It marks the primary one, which would otherwise change with
+   * the dates.
+   *
+   * @param encrypts true to add ciphers where none are stated
+   */
+  private List<Edit> restated(
+      String what, Optional<Instant> end, Instant earliest, boolean encrypts) throws IOException {
+    List<Edit> all = new ArrayList<>();
+    for (UserId one : certificate.userIds(now)) {
+      PGPSignature old = one.certification();
+      List<SignatureSubpacket> fields = renewed(old, certificate.primary(), end);
+      if (all.isEmpty()) {
+        fields.add(new PrimaryUserID(false, true));
+      }
+      if (encrypts && lacksCiphers(one)) {
+        FOR_ENCRYPTION.stream()
+            .filter(field -> !old.getHashedSubPackets().hasSubpacket(field.getType()))
+            .forEach(fields::add);
+      }
+      all.add(successor(what, userId(one.raw()), old, earliest, fields));
     }
     return all;
+  }
+
+  private static boolean lacksCiphers(UserId one) {
+    return !one.certification()
+        .getHashedSubPackets()
+        .hasSubpacket(SignatureSubpacketTags.PREFERRED_SYM_ALGS);
+  }
+
+  private boolean canBeEncryptedTo() {
+    return certificate.keys().stream()
+        .filter(key -> key.revocation().isEmpty())
+        .flatMap(key -> key.binding().stream())
+        .anyMatch(binding -> (binding.getHashedSubPackets().getKeyFlags() & ENCRYPTS) != 0);
   }
 
   /** Sets a subkey's expiry, and replaces its back-signature with this packet. */
@@ -153,30 +238,39 @@ public record CertificateEdits(
     KeyCertification.requireUserId(text);
     OpenPgpCertificate.Key key = certificate.primary();
     requireUnrevoked(key);
-    Octets raw = Octets.of(text.getBytes(StandardCharsets.UTF_8));
-    if (certificate.userIds().stream().anyMatch(one -> one.raw().equals(raw))) {
+    // The text may name, with gpg's escapes, a user ID that the key has or once had.
+    List<KeyPacket> readings =
+        UserIdText.readings(text).stream().map(CertificateEdits::userId).toList();
+    KeyPacket part =
+        readings.stream()
+            .filter(one -> !certificate.signaturesOver(one).isEmpty())
+            .findFirst()
+            .orElse(readings.getFirst());
+    List<UserId> current = certificate.userIds(now);
+    if (current.stream().anyMatch(one -> one.raw().equals(part.body()))) {
       throw new FormatException("the key has that user ID already: give another");
     }
     PGPSignature model =
-        certificate.userIds().stream()
+        Stream.concat(current.stream(), certificate.userIds().stream())
             .findFirst()
             .map(UserId::certification)
             .or(this::direct)
             .orElseThrow(CertificateEdits::noSelfSignature);
     List<Edit> all = new ArrayList<>();
     // A revoked user ID comes back only with a certification that is newer than the revocation.
-    Instant time = after(certificate.newestOver(raw).orElse(model));
-    all.add(overUserId("add a user ID", raw, time, renewed(model, key, key.expires())));
+    List<PGPSignature> earlier = certificate.signaturesOver(part);
+    Instant time = after(earlier.isEmpty() ? model : earlier.getLast());
+    Optional<Instant> end = certificate.statedExpiry();
+    all.add(
+        overUserId(
+            "add a user ID",
+            PGPSignature.POSITIVE_CERTIFICATION,
+            part,
+            time,
+            renewed(model, key, end)));
     // Unless one is marked as primary, verifiers name the key by its newest user ID.
-    if (!certificate.userIds().isEmpty() && !model.getHashedSubPackets().isPrimaryUserID()) {
-      List<SignatureSubpacket> fields = renewed(model, key, key.expires());
-      fields.add(new PrimaryUserID(false, true));
-      all.add(
-          overUserId(
-              "keep the primary user ID",
-              certificate.userIds().get(0).raw(),
-              after(model),
-              fields));
+    if (!current.isEmpty() && !model.getHashedSubPackets().isPrimaryUserID()) {
+      all.add(restated("keep the primary user ID", end, now, /* encrypts= */ false).getFirst());
     }
     return all;
   }
@@ -185,7 +279,7 @@ public record CertificateEdits(
   public List<Edit> revokeUserId(String text) throws IOException {
     requireUnrevoked(certificate.primary());
     UserId old = certificate.userId(text);
-    if (certificate.userIds().size() == 1) {
+    if (certificate.userIds(now).stream().allMatch(old::equals)) {
       throw new FormatException(
           "that is the key's only user ID: add another first, with 'countersign key openpgp add-user-id'");
     }
@@ -193,7 +287,7 @@ public record CertificateEdits(
         overUserId(
             "revoke a user ID",
             PGPSignature.CERTIFICATION_REVOCATION,
-            old.raw(),
+            userId(old.raw()),
             after(old.certification()),
             List.of(new RevocationReason(false, RevocationReasonTags.USER_NO_LONGER_VALID, ""))));
   }
@@ -226,15 +320,26 @@ public record CertificateEdits(
     return bind(subkey.name(), key, KeyFlags.SIGN_DATA, expiry, embedded(key, back));
   }
 
-  /** Adds a subkey from outside the ring. The back-signature counts only if it signs. */
+  /**
+   * Adds a subkey from outside the ring. The back-signature counts only if it signs. If it
+   * encrypts, and a user ID states no ciphers, further edits add them.
+   */
   public List<Edit> bind(OutsideSubkey subkey, Expiry expiry, byte[] back) throws IOException {
     requireBindable(subkey, expiry);
-    return bind(
-        subkey.fingerprint(),
-        subkey.packet(),
-        subkey.uses(),
-        expiry,
-        subkey.signs() ? embedded(subkey.packet(), back) : List.of());
+    List<Edit> all =
+        new ArrayList<>(
+            bind(
+                subkey.fingerprint(),
+                subkey.packet(),
+                subkey.uses(),
+                expiry,
+                subkey.signs() ? embedded(subkey.packet(), back) : List.of()));
+    if ((subkey.uses() & ENCRYPTS) != 0
+        && certificate.userIds(now).stream().anyMatch(CertificateEdits::lacksCiphers)) {
+      all.addAll(
+          restated("state the ciphers", certificate.statedExpiry(), now, /* encrypts= */ true));
+    }
+    return all;
   }
 
   private List<Edit> bind(
@@ -290,21 +395,29 @@ public record CertificateEdits(
 
   /** Returns the certificate with the edits, given the ring's value for each. */
   public OpenPgpCertificate apply(List<Edit> edits, List<Octets> values) throws IOException {
-    PGPPublicKeyRing ring = certificate.ring();
+    return certificate.with(signed(edits, values), /* assumed= */ false);
+  }
+
+  /**
+   * Returns the certificate as it will be once the edits are signed, so that further edits can
+   * build on them. Its new signatures are placeholders: never publish it.
+   */
+  public OpenPgpCertificate preview(List<Edit> edits) throws IOException {
+    Octets placeholder = Octets.ofHex("0101");
+    return certificate.with(
+        signed(edits, Collections.nCopies(edits.size(), placeholder)), /* assumed= */ true);
+  }
+
+  /** Returns each edit's part with its finished signature. */
+  static List<Map.Entry<KeyPacket, KeyPacket>> signed(List<Edit> edits, List<Octets> values)
+      throws IOException {
+    List<Map.Entry<KeyPacket, KeyPacket>> all = new ArrayList<>();
     for (int i = 0; i < edits.size(); i++) {
       Edit edit = edits.get(i);
-      PGPSignature made =
-          Signatures.parse(edit.signature().packet(values.get(i), edit.unhashed())).get(0);
-      PGPPublicKey key =
-          Objects.requireNonNullElse(ring.getPublicKey(edit.key().getFingerprint()), edit.key());
-      ring =
-          PGPPublicKeyRing.insertPublicKey(
-              ring,
-              edit.userId().isPresent()
-                  ? PGPPublicKey.addCertification(key, edit.userId().get().toByteArray(), made)
-                  : PGPPublicKey.addCertification(key, made));
+      byte[] packet = edit.signature().packet(values.get(i), edit.unhashed());
+      all.add(Map.entry(edit.part(), KeyPacket.split(packet).getFirst()));
     }
-    return OpenPgpCertificate.of(ring);
+    return all;
   }
 
   /** Returns a key as this certificate has it. A resumed request names it from a newer copy. */
@@ -324,55 +437,55 @@ public record CertificateEdits(
       List<SignatureSubpacket> fields,
       List<SignatureSubpacket> unhashed)
       throws IOException {
-    PublicKeyPacket signer = primary().getPublicKeyPacket();
-    byte[] over =
-        key.isMasterKey()
-            ? KeySignature.over(signer)
-            : KeySignature.over(signer, key.getPublicKeyPacket());
-    return new Edit(
-        what,
-        new KeySignature(type, signer, algorithm, time, over, fields),
-        key,
-        Optional.empty(),
-        unhashed);
-  }
-
-  private Edit overUserId(String what, Octets userId, Instant time, List<SignatureSubpacket> fields)
-      throws IOException {
-    return overUserId(what, PGPSignature.POSITIVE_CERTIFICATION, userId, time, fields);
+    KeyPacket part = KeyPacket.of(key);
+    return new Edit(what, signature(type, part, time, fields), key, part, unhashed);
   }
 
   private Edit overUserId(
-      String what, int type, Octets userId, Instant time, List<SignatureSubpacket> fields)
+      String what, int type, KeyPacket part, Instant time, List<SignatureSubpacket> fields)
       throws IOException {
-    PublicKeyPacket signer = primary().getPublicKeyPacket();
-    byte[] over = KeyCertification.over(KeySignature.over(signer), userId.toByteArray());
-    return new Edit(
-        what,
-        new KeySignature(type, signer, algorithm, time, over, fields),
-        primary(),
-        Optional.of(userId),
-        List.of());
+    return new Edit(what, signature(type, part, time, fields), primary(), part, List.of());
+  }
+
+  /**
+   * Supersedes the certification of a user ID or photo. As in gpg, the new one has the same type,
+   * and expires when the old one would.
+   */
+  private Edit successor(
+      String what,
+      KeyPacket part,
+      PGPSignature old,
+      Instant earliest,
+      List<SignatureSubpacket> fields)
+      throws IOException {
+    Instant time = Collections.max(List.of(earliest, after(old)));
+    List<SignatureSubpacket> all = new ArrayList<>(fields);
+    Instant end = Signatures.end(old);
+    if (end.isBefore(Instant.MAX)) {
+      long seconds = end.getEpochSecond() - time.getEpochSecond();
+      all.add(new SignatureExpirationTime(true, Math.max(1, seconds)));
+    }
+    return overUserId(what, old.getSignatureType(), part, time, all);
+  }
+
+  private KeySignature signature(
+      int type, KeyPacket part, Instant time, List<SignatureSubpacket> fields) throws IOException {
+    byte[] over = part.hashedUnder(KeyPacket.of(primary()));
+    return new KeySignature(type, primary().getPublicKeyPacket(), algorithm, time, over, fields);
+  }
+
+  private static KeyPacket userId(Octets raw) {
+    return new KeyPacket(PacketTags.USER_ID, raw);
   }
 
   /** Returns the newest signature over the primary key alone that states its uses or expiry. */
   private Optional<PGPSignature> direct() {
-    List<PGPSignature> all = new ArrayList<>();
-    primary().getSignaturesOfType(PGPSignature.DIRECT_KEY).forEachRemaining(all::add);
-    return all.stream()
-        .filter(this::statesProperties)
-        .max(Comparator.comparing(one -> one.getCreationTime().toInstant()));
-  }
-
-  private boolean statesProperties(PGPSignature direct) {
-    try {
-      direct.init(new BcPGPContentVerifierBuilderProvider(), primary());
-      return direct.verifyCertification(primary())
-          && Stream.of(SignatureSubpacketTags.KEY_FLAGS, SignatureSubpacketTags.KEY_EXPIRE_TIME)
-              .anyMatch(direct.getHashedSubPackets()::hasSubpacket);
-    } catch (PGPException | RuntimeException ofAnotherKey) {
-      return false;
-    }
+    return certificate.signaturesOver(KeyPacket.of(primary())).stream()
+        .filter(one -> one.getSignatureType() == PGPSignature.DIRECT_KEY)
+        .filter(one ->
+            Stream.of(SignatureSubpacketTags.KEY_FLAGS, SignatureSubpacketTags.KEY_EXPIRE_TIME)
+                .anyMatch(one.getHashedSubPackets()::hasSubpacket))
+        .reduce((older, newer) -> newer);
   }
 
   private static List<SignatureSubpacket> renewed(
@@ -380,7 +493,8 @@ public record CertificateEdits(
     List<SignatureSubpacket> fields = new ArrayList<>(List.of(old.getHashedSubPackets().toArray()));
     fields.removeIf(one ->
         NOT_COPIED.contains(one.getType())
-            || (one instanceof NotationData note && note.getNotationName().equals(SALT)));
+            || (one instanceof NotationData note
+                && NOTATIONS_NOT_COPIED.contains(note.getNotationName())));
     end.ifPresent(time -> fields.add(lifetime(key.created(), time)));
     return fields;
   }

@@ -10,59 +10,85 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.bouncycastle.bcpg.PacketTags;
 import org.bouncycastle.openpgp.PGPPublicKey;
 import org.bouncycastle.openpgp.PGPSignature;
 
 /**
- * Groups OpenPGP packets for {@link OpenPgpCertificate} into a primary key, its user IDs and its
- * subkeys. Each part keeps only the signatures that verify.
+ * Holds the packets of one OpenPGP certificate in their order, and knows which signatures are the
+ * key's own. A <em>part</em> is any packet but a signature: the primary key, a user ID, a photo, a
+ * subkey, or an unknown one. Everything stays as it was read, except {@link LocalPackets} and
+ * duplicates.
  */
 final class CertificateParts {
+  /** Larger photos are left out of {@link #selfSigned}, because the ring's copy is limited. */
+  private static final int MAX_PHOTO_BYTES = 32 * 1024;
+
   private final KeyPacket first;
   private final PGPPublicKey primary;
 
   /**
-   * Each part's signatures, keyed by their signed fields, so that copies with altered unhashed
-   * areas count once.
+   * Each part's signatures. A verified one is keyed by its signed fields, so that copies with
+   * altered unhashed areas count once. Any other is keyed by its body.
    */
-  private final Map<KeyPacket, Map<Octets, PGPSignature>> signed = new LinkedHashMap<>();
+  private final Map<KeyPacket, Map<Octets, Entry>> parts = new LinkedHashMap<>();
+
+  /** A signature packet, with its parsed form if it is verified. */
+  private record Entry(KeyPacket packet, Optional<PGPSignature> verified) {
+    Octets identity() {
+      return verified.map(one -> Octets.of(one.getSignatureTrailer())).orElse(packet.body());
+    }
+  }
 
   private CertificateParts(KeyPacket first) {
     this.first = first;
     this.primary = first.key().orElseThrow();
-    signed.put(first, new LinkedHashMap<>());
+    entries(first);
   }
 
-  /** Joins the copies of each key, and skips keys that cannot be read. */
+  /** Joins the copies of each key, and skips primary keys that cannot be read. */
   static List<CertificateParts> of(List<KeyPacket> packets) {
     Map<KeyPacket, CertificateParts> all = new LinkedHashMap<>();
-    List<PGPSignature> revocations = new ArrayList<>();
+    List<KeyPacket> revocations = new ArrayList<>();
     CertificateParts current = null;
     KeyPacket part = null;
-    for (KeyPacket packet : packets) {
-      switch (packet.tag()) {
-        case PacketTags.PUBLIC_KEY -> {
-          current =
-              packet.key().isPresent() ? all.computeIfAbsent(packet, CertificateParts::new) : null;
-          part = packet;
-        }
-        case PacketTags.USER_ID, PacketTags.USER_ATTRIBUTE, PacketTags.PUBLIC_SUBKEY ->
-            part = packet;
-        default -> {}
+    KeyPacket previous = null;
+    for (KeyPacket packet : LocalPackets.removedFrom(packets)) {
+      if (packet.tag() == PacketTags.PUBLIC_KEY) {
+        current =
+            packet.key().isPresent() ? all.computeIfAbsent(packet, CertificateParts::new) : null;
       }
-      PGPSignature one = packet.signature().orElse(null);
-      if (one != null && one.getSignatureType() == PGPSignature.KEY_REVOCATION) {
-        revocations.add(one);
-      } else if (one != null && current != null && part != null) {
-        current.offer(part, one, current.primary);
+      if (packet.isKeyRevocation()) {
+        revocations.add(packet);
+      }
+      if (current != null && packet.tag() != PacketTags.SIGNATURE) {
+        current.entries(packet);
+        previous = packet;
+        part = packet.canBeSigned() ? packet : part;
+      } else if (current != null && part != null && previous != null) {
+        current.read(packet, part, previous);
       }
     }
     all.values().forEach(one -> one.revoke(revocations, all.values()));
     return List.copyOf(all.values());
   }
 
-  private void revoke(List<PGPSignature> revocations, Collection<CertificateParts> known) {
+  /**
+   * Adds a signature to the part that it verifies for, or else leaves it where it was.
+   *
+   * @param part the last key, user ID or photo before it
+   * @param previous the last part before it, which may be an unknown packet
+   */
+  private void read(KeyPacket signature, KeyPacket part, KeyPacket previous) {
+    // A revocation certificate at the end of a file may belong to another key.
+    if (!offer(part, signature, primary) && (!signature.isKeyRevocation() || part.equals(first))) {
+      add(previous, new Entry(signature, Optional.empty()));
+    }
+  }
+
+  private void revoke(List<KeyPacket> revocations, Collection<CertificateParts> known) {
     List<PGPSignature> direct = signatures(first);
     for (CertificateParts other : known) {
       if (other.first.equals(first)
@@ -72,19 +98,29 @@ final class CertificateParts {
     }
   }
 
-  private void offer(KeyPacket part, PGPSignature one, PGPPublicKey signer) {
-    if (SelfSignatures.holds(one, signer, primary, part)) {
-      add(part, one);
-    }
+  /** Adds the signature, and returns true, if the signer has made it over this part. */
+  private boolean offer(KeyPacket part, KeyPacket signature, PGPPublicKey signer) {
+    Optional<PGPSignature> verified =
+        signature.signature().filter(one -> SelfSignatures.holds(one, signer, first, part));
+    verified.ifPresent(any -> add(part, new Entry(signature, verified)));
+    return verified.isPresent();
   }
 
-  private void add(KeyPacket part, PGPSignature one) {
-    signed
-        .computeIfAbsent(part, added -> new LinkedHashMap<>())
+  private Map<Octets, Entry> entries(KeyPacket part) {
+    return parts.computeIfAbsent(part, added -> new LinkedHashMap<>());
+  }
+
+  private void add(KeyPacket part, Entry entry) {
+    entries(part)
         .merge(
-            Octets.of(one.getSignatureTrailer()),
-            one,
-            (kept, copy) -> isBetter(part, copy, kept) ? copy : kept);
+            entry.identity(),
+            entry,
+            (kept, copy) ->
+                copy.verified().isPresent()
+                        && (kept.verified().isEmpty()
+                            || isBetter(part, copy.verified().get(), kept.verified().get()))
+                    ? copy
+                    : kept);
   }
 
   private boolean isBetter(KeyPacket part, PGPSignature copy, PGPSignature kept) {
@@ -115,56 +151,135 @@ final class CertificateParts {
         .isPresent();
   }
 
+  /**
+   * Returns this copy's packets, and after them in each part those that only the other has. A
+   * self-signature with SHA-1 goes if the union brings it a successor.
+   */
   CertificateParts union(CertificateParts other) {
     if (!other.first.equals(first)) {
       throw new FormatException("these are two different OpenPGP keys: export only one");
     }
+    List<CertificateParts> sources = List.of(this, other);
     CertificateParts both = new CertificateParts(first);
-    for (CertificateParts source : List.of(this, other)) {
-      source.signed.forEach((part, all) -> all.values().forEach(one -> both.add(part, one)));
+    for (CertificateParts source : sources) {
+      source.parts.forEach((part, all) -> {
+        both.entries(part);
+        all.values().forEach(one -> both.add(part, one));
+      });
     }
+    both.parts.forEach((part, all) -> {
+      for (PGPSignature weak : both.supersededSha1(part)) {
+        PGPSignature newest = both.binding(part).orElseThrow();
+        if (sources.stream().noneMatch(one -> one.has(part, weak) && one.has(part, newest))) {
+          all.remove(Octets.of(weak.getSignatureTrailer()));
+        }
+      }
+    });
     return both;
   }
 
-  List<KeyPacket> parts(int tag) {
-    return signed.keySet().stream().filter(part -> part.tag() == tag).toList();
+  private boolean has(KeyPacket part, PGPSignature one) {
+    return parts.getOrDefault(part, Map.of()).containsKey(Octets.of(one.getSignatureTrailer()));
   }
 
-  /** Returns a part's signatures from the oldest to the newest. */
+  /**
+   * Returns a copy with further signatures.
+   *
+   * @param additions each a part, and a signature over it
+   * @param assumed true to take the signatures for the key's own, without verifying them
+   */
+  CertificateParts with(List<Map.Entry<KeyPacket, KeyPacket>> additions, boolean assumed) {
+    CertificateParts added = new CertificateParts(first);
+    for (Map.Entry<KeyPacket, KeyPacket> one : additions) {
+      if (assumed) {
+        added.add(one.getKey(), new Entry(one.getValue(), one.getValue().signature()));
+      } else {
+        added.read(one.getValue(), one.getKey(), one.getKey());
+      }
+    }
+    return union(added);
+  }
+
+  KeyPacket first() {
+    return first;
+  }
+
+  /** Returns the parts of one type that the primary key has signed. */
+  List<KeyPacket> signedParts(int tag) {
+    return parts.keySet().stream()
+        .filter(part -> part.tag() == tag && !signatures(part).isEmpty())
+        .toList();
+  }
+
+  /** Returns a part's verified signatures from the oldest to the newest. */
   List<PGPSignature> signatures(KeyPacket part) {
-    return signed.getOrDefault(part, Map.of()).values().stream()
+    return parts.getOrDefault(part, Map.of()).values().stream()
+        .flatMap(one -> one.verified().stream())
         .sorted(Comparator.comparing(PGPSignature::getCreationTime))
         .toList();
   }
 
+  /** Returns a part's newest self-signature that is no revocation. */
+  Optional<PGPSignature> binding(KeyPacket part) {
+    return signatures(part).stream()
+        .filter(one -> !SelfSignatures.isRevocation(one))
+        .reduce((older, newer) -> newer);
+  }
+
   /**
-   * Returns a part's signatures, without superseded ones that use SHA-1: a strict verifier may
-   * refuse the whole file for those. Revocations and the naming of a revoker always stay.
+   * Returns a part's superseded signatures that use SHA-1: a strict verifier may refuse the whole
+   * file for those. Revocations and the naming of a revoker are never superseded.
    */
-  private List<PGPSignature> published(KeyPacket part) {
-    List<PGPSignature> kept = new ArrayList<>();
+  private List<PGPSignature> supersededSha1(KeyPacket part) {
+    List<PGPSignature> superseded = new ArrayList<>();
     List<PGPSignature> weak = new ArrayList<>();
     for (PGPSignature one : signatures(part)) {
-      kept.add(one);
       if (SelfSignatures.isRevocation(one) || SelfSignatures.namesRevoker(one)) {
         continue;
       }
       if (SelfSignatures.usesSha1(one) || isAgreedWithSha1(part, one)) {
         weak.add(one);
       } else {
-        kept.removeAll(weak);
+        superseded.addAll(weak);
         weak.clear();
       }
     }
-    return kept;
+    return superseded;
   }
 
-  byte[] encoded() throws IOException {
+  /** Returns all packets as they were read. User IDs and photos come before the first subkey. */
+  byte[] encoded() {
+    ByteArrayOutputStream front = new ByteArrayOutputStream();
+    ByteArrayOutputStream subkeys = new ByteArrayOutputStream();
+    ByteArrayOutputStream out = front;
+    for (Map.Entry<KeyPacket, Map<Octets, Entry>> one : parts.entrySet()) {
+      KeyPacket part = one.getKey();
+      if (part.canBeSigned()) {
+        out = part.tag() == PacketTags.PUBLIC_SUBKEY ? subkeys : front;
+      }
+      Stream.concat(Stream.of(part), one.getValue().values().stream().map(Entry::packet))
+          .distinct()
+          .map(KeyPacket::asRead)
+          .forEachOrdered(out::writeBytes);
+    }
+    front.writeBytes(subkeys.toByteArray());
+    return front.toByteArray();
+  }
+
+  /** Returns the primary key and the parts that it has signed, with only verified signatures. */
+  byte[] selfSigned() throws IOException {
+    List<KeyPacket> all = new ArrayList<>(List.of(first));
+    all.addAll(signedParts(PacketTags.USER_ID));
+    signedParts(PacketTags.USER_ATTRIBUTE).stream()
+        .filter(photo -> photo.body().length() <= MAX_PHOTO_BYTES)
+        .forEach(all::add);
+    all.addAll(signedParts(PacketTags.PUBLIC_SUBKEY));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    for (int tag : List.of(PacketTags.PUBLIC_KEY, PacketTags.USER_ID, PacketTags.PUBLIC_SUBKEY)) {
-      for (KeyPacket part : parts(tag)) {
-        out.write(part.encoded());
-        for (PGPSignature one : published(part)) {
+    for (KeyPacket part : all) {
+      out.write(part.encoded());
+      List<PGPSignature> superseded = supersededSha1(part);
+      for (PGPSignature one : signatures(part)) {
+        if (!superseded.contains(one)) {
           one.encode(out);
         }
       }

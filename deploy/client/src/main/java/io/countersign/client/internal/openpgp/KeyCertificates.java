@@ -12,6 +12,7 @@ import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.PublicKey;
@@ -20,12 +21,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Fetches, checks and uploads the OpenPGP certificates of a ring's keys. The coordinator stores
  * them and is not trusted: a key's own signature proves its creation time, and so its fingerprint.
- * A certificate is returned only as {@link CanonicalCertificate} rebuilds it. A requester keeps a
- * copy of each certificate that it has read, and gives it back to a coordinator that has lost it.
+ * Of its answer, only two things count: what {@link CanonicalCertificate} rebuilds, and a {@link
+ * SignedCopy}. A requester keeps a copy of each certificate that it has read, and gives it back to
+ * a coordinator that has lost it.
  */
 public record KeyCertificates(RingAccess access) {
   private static final int NOT_FOUND = 404;
@@ -106,15 +109,24 @@ public record KeyCertificates(RingAccess access) {
     return found.get(0);
   }
 
-  /** Returns a key's certificate in binary, with only what its own keys have signed. */
+  /** Returns a key's certificate in binary, without anything that the coordinator has added. */
   public Optional<Octets> get(String name) throws IOException, InterruptedException {
     SigningKey key = access.key(name);
     Optional<Octets> stored = fetch(name);
+    Optional<Octets> own = selfSigned(key, stored);
+    return own.isEmpty()
+        ? own
+        : Optional.of(completed(key, own.get(), stored, keptWhole(key).stream().toList()));
+  }
+
+  /** Returns the self-signed packets of the coordinator's copy and of this requester's. */
+  private Optional<Octets> selfSigned(SigningKey key, Optional<Octets> stored)
+      throws IOException, InterruptedException {
     Optional<Octets> kept = kept(key);
     if (kept.isPresent() && !kept.equals(stored) && !isRebuilt(key, kept.get(), stored)) {
       if (proves(key, kept.get())) {
         try {
-          return Optional.of(put(name, kept.get(), /* replace= */ false));
+          return Optional.of(send(key, kept.get(), /* replace= */ false).selfSigned());
         } catch (ClientException | FormatException notTaken) {
           return Optional.of(
               checked(
@@ -124,10 +136,81 @@ public record KeyCertificates(RingAccess access) {
       if (stored.isEmpty()) {
         throw new FormatException(
             "this requester's copy of the OpenPGP certificate of key %s is damaged: run 'countersign key openpgp set %<s CERT'"
-                .formatted(name));
+                .formatted(key.name()));
       }
     }
     return stored.isEmpty() ? stored : Optional.of(checked(key, stored.get()));
+  }
+
+  /**
+   * Adds the packets that the key has not signed, from trusted copies only. It keeps the result,
+   * and gives it to a ring that lacks some of it.
+   *
+   * @param trusted copies from this requester's user. The first one's bytes and order prevail
+   */
+  private Octets completed(
+      SigningKey key, Octets selfSigned, Optional<Octets> stored, List<Octets> trusted)
+      throws IOException, InterruptedException {
+    Octets shared =
+        stored.map(one -> withSignedCopy(access.ring(), key, selfSigned, one)).orElse(selfSigned);
+    Octets whole = shared;
+    for (Octets copy : trusted.reversed()) {
+      whole = joined(key, copy, whole);
+    }
+    Optional<Path> file = writable().map(own -> wholeFile(own, key.publicKey()));
+    if (file.isPresent() && whole.equals(selfSigned)) {
+      Files.deleteIfExists(file.get());
+    } else if (file.isPresent() && !keptWhole(key).equals(Optional.of(whole))) {
+      write(file.get(), whole);
+    }
+    if (!whole.equals(shared) && !joined(key, shared, whole).equals(shared)) {
+      Optional<Octets> upload = SignedCopy.upload(access, holding(key, whole));
+      try {
+        if (upload.isPresent()) {
+          var _ = post(key, upload.get(), /* replace= */ false);
+        }
+      } catch (ClientException notTaken) {
+        // This requester has the packets, and offers them again at its next call.
+      }
+    }
+    return whole;
+  }
+
+  private static Octets withSignedCopy(
+      Ring ring, SigningKey key, Octets selfSigned, Octets stored) {
+    return SignedCopy.in(ring, stored)
+        .map(copy -> joined(key, Octets.of(copy.encoded()), selfSigned))
+        .orElse(selfSigned);
+  }
+
+  /** Merges a copy into a certificate, unless it is damaged or gives the key another identity. */
+  private static Octets joined(SigningKey key, Octets copy, Octets certificate) {
+    try {
+      OpenPgpCertificate known = holding(key, certificate);
+      OpenPgpCertificate both = holding(key, copy).merge(known);
+      return proved(both, key.publicKey())
+              .map(OpenPgpCertificate.Key::created)
+              .equals(proved(known, key.publicKey()).map(OpenPgpCertificate.Key::created))
+          ? Octets.of(both.encoded())
+          : certificate;
+    } catch (FormatException unrelated) {
+      return certificate;
+    }
+  }
+
+  /**
+   * Returns what counts of a coordinator's copy, without calling it.
+   *
+   * @throws FormatException unless the key has signed for its place in it
+   */
+  public static Octets rebuilt(Ring ring, SigningKey key, Octets stored) {
+    return withSignedCopy(ring, key, canonical(key, stored), stored);
+  }
+
+  private static Octets canonical(SigningKey key, Octets file) {
+    Octets certificate = CanonicalCertificate.of(holding(key, file));
+    var _ = placeOf(key, certificate);
+    return certificate;
   }
 
   /** Returns true if the kept copy is what {@link #checked} makes of the coordinator's. */
@@ -171,7 +254,7 @@ public record KeyCertificates(RingAccess access) {
     OpenPgpCertificate theirs = holding(key, stored);
     return known.created().equals(offered.created())
             && own.primary().fingerprint().equals(theirs.primary().fingerprint())
-        ? Octets.of(theirs.merge(own).encoded())
+        ? Octets.of(theirs.merge(own).selfSigned())
         : stored;
   }
 
@@ -245,37 +328,69 @@ public record KeyCertificates(RingAccess access) {
   public Octets put(String name, Octets file, boolean replace)
       throws IOException, InterruptedException {
     SigningKey key = access.key(name);
+    Sent sent = send(key, file, replace);
+    List<Octets> trusted =
+        replace ? List.of(file) : Stream.concat(Stream.of(file), keptWhole(key).stream()).toList();
+    return completed(key, sent.selfSigned(), Optional.of(sent.answer()), trusted);
+  }
+
+  /** The coordinator's unchecked answer to an upload, and the self-signed packets of both. */
+  private record Sent(Octets answer, Octets selfSigned) {}
+
+  /** Uploads the self-signed packets of a file. */
+  private Sent send(SigningKey key, Octets file, boolean replace)
+      throws IOException, InterruptedException {
     OpenPgpCertificate given = holding(key, file);
-    Octets sent = Octets.of((replace ? given : withKept(key, given)).encoded());
-    Map<String, Object> body = Map.of("certificate", sent, "replace", replace);
-    Octets answer = read(access.coordinators().post(path(name), Duration.ZERO, body));
+    Octets sent = Octets.of((replace ? given : withKept(key, given)).selfSigned());
+    Octets answer = post(key, sent, replace);
     // The answer becomes the kept copy, so it may only add to what was sent.
-    Octets both = Octets.of(holding(key, answer).merge(holding(key, sent)).encoded());
-    return checked(key, proves(key, sent) ? reconciled(key, sent, both) : both);
+    Octets both = Octets.of(holding(key, answer).merge(holding(key, sent)).selfSigned());
+    return new Sent(answer, checked(key, proves(key, sent) ? reconciled(key, sent, both) : both));
+  }
+
+  private Octets post(SigningKey key, Octets certificate, boolean replace)
+      throws InterruptedException {
+    Map<String, Object> body = Map.of("certificate", certificate, "replace", replace);
+    return read(access.coordinators().post(path(key.name()), Duration.ZERO, body));
   }
 
   /** Keeps a certificate for a key that is not in the ring yet. {@link #get} sends it later. */
   public static void keep(Path clientConf, PublicKey key, Octets certificate) throws IOException {
-    write(file(clientConf.toAbsolutePath().resolveSibling(""), key), certificate);
+    Path directory = clientConf.toAbsolutePath().resolveSibling("");
+    write(wholeFile(directory, key), certificate);
+    write(file(directory, key), certificate);
   }
 
   /** Rebuilds the key's certificate from a file that may hold anything else, and keeps it. */
   private Octets checked(SigningKey key, Octets file) throws IOException {
-    Octets certificate = CanonicalCertificate.of(holding(key, file));
-    var _ = placeOf(key, certificate);
-    Optional<Path> writable = access.directory().filter(Files::isWritable);
+    Octets certificate = canonical(key, file);
+    Optional<Path> writable = writable();
     if (writable.isPresent() && !kept(key).equals(Optional.of(certificate))) {
       write(file(writable.get(), key.publicKey()), certificate);
     }
     return certificate;
   }
 
+  private Optional<Path> writable() {
+    return access.directory().filter(Files::isWritable);
+  }
+
   private Optional<Octets> kept(SigningKey key) throws IOException {
-    Optional<Path> file =
-        access.directory().map(own -> file(own, key.publicKey())).filter(Files::exists);
-    return file.isEmpty()
-        ? Optional.empty()
-        : Optional.of(Octets.of(Files.readAllBytes(file.get())));
+    return content(access.directory().map(own -> file(own, key.publicKey())));
+  }
+
+  private Optional<Octets> keptWhole(SigningKey key) throws IOException {
+    return content(access.directory().map(own -> wholeFile(own, key.publicKey())));
+  }
+
+  private static Optional<Octets> content(Optional<Path> file) throws IOException {
+    try {
+      return file.isEmpty()
+          ? Optional.empty()
+          : Optional.of(Octets.of(Files.readAllBytes(file.get())));
+    } catch (NoSuchFileException none) {
+      return Optional.empty();
+    }
   }
 
   /**
@@ -291,6 +406,15 @@ public record KeyCertificates(RingAccess access) {
   /** Returns the file in which a requester with this directory keeps a key's certificate. */
   public static Path file(Path directory, PublicKey key) {
     return directory.resolve("openpgp-" + Octets.of(key.getEncoded()).sha256().hex() + ".pgp");
+  }
+
+  /**
+   * Returns the file for a certificate that has more than its self-signed packets. It is a second
+   * file, because early releases wrote a coordinator's answer into the first unchecked.
+   */
+  private static Path wholeFile(Path directory, PublicKey key) {
+    return directory.resolve(
+        "openpgp-" + Octets.of(key.getEncoded()).sha256().hex() + "-whole.pgp");
   }
 
   private static String path(String key) {

@@ -13,7 +13,9 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,7 @@ import java.util.stream.Stream;
 import org.bouncycastle.bcpg.PublicKeyPacket;
 import org.bouncycastle.bcpg.SignaturePacket;
 import org.bouncycastle.bcpg.SignatureSubpacket;
+import org.bouncycastle.bcpg.sig.SignatureExpirationTime;
 import org.bouncycastle.openpgp.PGPSignature;
 import org.bouncycastle.util.Arrays;
 
@@ -40,6 +43,9 @@ public final class KeySignature {
   public static final String FORMAT = KeySignatures.FORMAT;
 
   private static final String PACKETS = "packets";
+
+  /** Leaves room for several such signatures in the list of a batch, which holds 1 MiB. */
+  private static final int MAX_SHOWN_BYTES = 256 * 1024;
 
   private final Trailer trailer;
   private final List<SignatureSubpacket> more;
@@ -89,14 +95,38 @@ public final class KeySignature {
         List.of());
   }
 
+  /** Returns the bytes that it hashes. */
+  public byte[] hashed() {
+    return hashed.clone();
+  }
+
   Instant time() {
     return trailer.time();
   }
 
-  /** Returns the same statement with another date. */
+  /**
+   * Returns the same statement with an earlier date. If it expires, it does so at the same time.
+   */
   KeySignature at(Instant time) {
+    long longer = Duration.between(time.truncatedTo(ChronoUnit.SECONDS), time()).toSeconds();
     return new KeySignature(
-        new Trailer(trailer.type(), trailer.algorithm(), time, trailer.issuer()), over, more);
+        new Trailer(trailer.type(), trailer.algorithm(), time, trailer.issuer()),
+        over,
+        more.stream()
+            .map(one ->
+                one instanceof SignatureExpirationTime life
+                    ? new SignatureExpirationTime(life.isCritical(), life.getTime() + longer)
+                    : one)
+            .toList());
+  }
+
+  /** Returns true if a request has room for the bytes that its approvers must see. */
+  boolean canBeShown() {
+    try {
+      return toBeSigned("").size() <= MAX_SHOWN_BYTES;
+    } catch (FormatException tooLong) {
+      return false;
+    }
   }
 
   static byte[] over(PublicKeyPacket... keys) throws IOException {
@@ -129,7 +159,7 @@ public final class KeySignature {
               Map.of(PACKETS, Base64.getEncoder().encodeToString(hashed))));
     } catch (IllegalArgumentException tooLong) {
       throw new FormatException(
-          "this signature covers %d bytes, too many to show an Ed25519 key's approvers: use a key of at most 4096 bits that is not DSA or ElGamal, or a shorter user ID"
+          "this signature covers %d bytes, too many to show an Ed25519 key's approvers: use a key of at most 4096 bits that is not DSA, ElGamal or Kyber, or a shorter user ID"
               .formatted(hashed.length));
     }
   }

@@ -26,6 +26,7 @@ import org.bouncycastle.openpgp.PGPSignature;
  *
  * @param target the key that it is about: a subkey, or else the primary key
  * @param userId untrusted text; empty unless the act is about one
+ * @param isPhoto true if it is about a photo or another user attribute, which {@code userId} names
  * @param expires of the target
  * @param ends when the signature itself expires
  * @param uses absent if the signature does not limit them
@@ -37,6 +38,7 @@ public record KeyStatement(
     Key primary,
     Key target,
     String userId,
+    boolean isPhoto,
     Instant time,
     Optional<Instant> expires,
     Optional<Instant> ends,
@@ -60,6 +62,22 @@ public record KeyStatement(
       return OpenPgpKey.text(OpenPgpKey.fingerprintOf(hashed.toByteArray()));
     }
 
+    /** Returns its algorithm and size, such as {@code RSA-3072}. */
+    public String algorithm() {
+      return read().name();
+    }
+
+    /** Returns true for RSA, DSA and ElGamal below 2048 bits. */
+    public boolean isWeak() {
+      return read().isWeak();
+    }
+
+    private KeyAlgorithm read() {
+      byte[] all = hashed.toByteArray();
+      int header = all[0] == OpenPgpKey.HASH_PREFIX ? 3 : 5;
+      return KeyAlgorithm.of(Octets.of(Arrays.copyOfRange(all, header, all.length)));
+    }
+
     public boolean is(PublicKey material) {
       return Octets.of(new OpenPgpKey(material, created).hashed()).equals(hashed);
     }
@@ -76,9 +94,7 @@ public record KeyStatement(
   private static final List<String> USES =
       List.of("certify", "sign", "encrypt messages", "encrypt storage", "be split", "authenticate");
 
-  private static final int VERSION = 4;
   private static final int TRAILER_EDGE_BYTES = 6;
-  private static final byte USER_ID_PREFIX = (byte) 0xb4;
 
   /**
    * Parses the bytes that a key signature hashes. Returns empty unless every byte is accounted for,
@@ -116,13 +132,18 @@ public record KeyStatement(
   private static KeyStatement read(byte[] hashed) throws IOException {
     Act act = act(Trailer.typeEnding(hashed).orElseThrow()).orElseThrow();
     ByteBuffer in = ByteBuffer.wrap(hashed);
+    require(in.get(0) == OpenPgpKey.HASH_PREFIX);
     Key primary = key(in);
     Key target =
         Set.of(Act.BIND, Act.ACCEPT_PRIMARY, Act.REVOKE_SUBKEY).contains(act) ? key(in) : primary;
     String userId = "";
+    boolean isPhoto = false;
     if (act == Act.CERTIFY || act == Act.REVOKE_USER_ID) {
-      require(in.get() == USER_ID_PREFIX);
-      userId = new String(take(in, in.getInt()), StandardCharsets.UTF_8);
+      byte prefix = in.get();
+      isPhoto = prefix == KeyPacket.ATTRIBUTE_PREFIX;
+      require(isPhoto || prefix == KeyPacket.USER_ID_PREFIX);
+      Octets raw = Octets.of(take(in, in.getInt()));
+      userId = isPhoto ? UserIdText.ofPhoto(raw) : UserIdText.of(raw);
     }
     Map<Integer, byte[]> fields = subpackets(in);
     Instant time =
@@ -133,6 +154,7 @@ public record KeyStatement(
         primary,
         target,
         userId,
+        isPhoto,
         time,
         end(fields, SignatureSubpacketTags.KEY_EXPIRE_TIME, target.created()),
         end(fields, SignatureSubpacketTags.EXPIRE_TIME, time),
@@ -149,11 +171,13 @@ public record KeyStatement(
         .map(start::plusSeconds);
   }
 
+  /** Reads a key of version 4, or of version 5, whose prefix is the next number. */
   private static Key key(ByteBuffer in) {
     int start = in.position();
-    require(in.get() == OpenPgpKey.HASH_PREFIX);
-    ByteBuffer body = ByteBuffer.wrap(take(in, Short.toUnsignedInt(in.getShort())));
-    require(body.get() == VERSION);
+    int version = 4 + in.get() - OpenPgpKey.HASH_PREFIX;
+    require(version == 4 || version == 5);
+    ByteBuffer body = ByteBuffer.wrap(take(in, version == 4 ? in.getChar() : in.getInt()));
+    require(body.get() == version);
     int length = in.position() - start;
     return new Key(
         Octets.of(take(in.position(start), length)),

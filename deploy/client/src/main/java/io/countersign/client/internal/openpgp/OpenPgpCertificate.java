@@ -6,7 +6,6 @@ import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PublicKey;
@@ -14,31 +13,51 @@ import java.security.spec.KeySpec;
 import java.security.spec.RSAPublicKeySpec;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.bouncycastle.bcpg.PacketTags;
 import org.bouncycastle.bcpg.PublicSubkeyPacket;
 import org.bouncycastle.bcpg.SignatureSubpacketTags;
+import org.bouncycastle.bcpg.UnknownBCPGKey;
 import org.bouncycastle.bcpg.sig.KeyFlags;
 import org.bouncycastle.bcpg.sig.RevocationReason;
 import org.bouncycastle.bcpg.sig.RevocationReasonTags;
 import org.bouncycastle.openpgp.PGPPublicKey;
-import org.bouncycastle.openpgp.PGPPublicKeyRing;
 import org.bouncycastle.openpgp.PGPSignature;
-import org.bouncycastle.openpgp.operator.bc.BcKeyFingerprintCalculator;
 
-/** A version 4 primary key of any algorithm, with what its verified self-signatures say. */
+/**
+ * A version 4 primary key of any algorithm, with what its verified self-signatures say. It also
+ * keeps the packets that it cannot verify or read, so that a changed certificate loses nothing.
+ */
 public final class OpenPgpCertificate {
+  /** Sorts user IDs as gpg chooses the primary one: by its mark, date, length and bytes. */
+  private static final Comparator<UserId> PRIMARY_FIRST =
+      Comparator.comparing(
+              (UserId id) -> id.certification().getHashedSubPackets().isPrimaryUserID())
+          .thenComparing(id -> id.certification().getCreationTime())
+          .thenComparingInt(id -> id.raw().length())
+          .thenComparing(id -> id.raw().toByteArray(), Arrays::compareUnsigned)
+          .reversed();
+
   private final CertificateParts parts;
-  private final byte[] encoded;
-  private final PGPPublicKeyRing ring;
   private final List<UserId> userIds = new ArrayList<>();
+  private final List<UserId> photos = new ArrayList<>();
   private final List<Key> keys = new ArrayList<>();
 
-  /** A user ID with its newest certification. The text is untrusted. */
-  public record UserId(String text, Octets raw, PGPSignature certification) {}
+  /** The self-signatures that give the primary key its properties, by precedence. */
+  private final List<PGPSignature> ranked;
+
+  /** A user ID or a photo with its newest certification. The text is untrusted. */
+  public record UserId(String text, Octets raw, PGPSignature certification) {
+    /** Returns true if its certification has expired, which is how an owner lets it lapse. */
+    boolean hasExpired(Instant now) {
+      return !Signatures.end(certification).isAfter(now);
+    }
+  }
 
   /** A verified revocation. The reason is a code of RFC 9580, section 5.2.3.31. */
   public record Revocation(Instant time, int reason, String text) {
@@ -87,15 +106,20 @@ public final class OpenPgpCertificate {
       return !(packet.getPublicKeyPacket() instanceof PublicSubkeyPacket);
     }
 
+    /** Returns its algorithm and size, such as {@code RSA-3072}. */
+    public String algorithm() {
+      return KeyAlgorithm.of(KeyPacket.of(packet).body()).name();
+    }
+
     /** Returns the key if a ring could hold it under this fingerprint. */
     public Optional<PublicKey> material() {
+      if (packet.getPublicKeyPacket().getKey() instanceof UnknownBCPGKey) {
+        return Optional.empty();
+      }
       try {
         KeySpec spec =
             OpenPgpKey.read(
-                new KeyPacket(
-                        PacketTags.PUBLIC_KEY,
-                        Octets.of(packet.getPublicKeyPacket().getEncodedContents()))
-                    .encoded());
+                new KeyPacket(PacketTags.PUBLIC_KEY, KeyPacket.of(packet).body()).encoded());
         PublicKey key =
             KeyFactory.getInstance(spec instanceof RSAPublicKeySpec ? "RSA" : "Ed25519")
                 .generatePublic(spec);
@@ -118,16 +142,15 @@ public final class OpenPgpCertificate {
   private OpenPgpCertificate(CertificateParts parts) {
     this.parts = parts;
     try {
-      encoded = parts.encoded();
-      ring = new PGPPublicKeyRing(encoded, new BcKeyFingerprintCalculator());
-      parts.parts(PacketTags.USER_ID).forEach(this::addUserId);
+      parts.signedParts(PacketTags.USER_ID).forEach(this::addUserId);
+      parts.signedParts(PacketTags.USER_ATTRIBUTE).forEach(this::addUserId);
+      ranked = rank();
       userIds.sort(
-          Comparator.comparing((UserId id) -> id.certification().getCreationTime()).reversed());
-      addPrimary(parts.parts(PacketTags.PUBLIC_KEY).get(0));
-      userIds.sort(
-          Comparator.comparing(id -> !id.certification().getHashedSubPackets().isPrimaryUserID()));
-      parts.parts(PacketTags.PUBLIC_SUBKEY).forEach(this::addSubkey);
-    } catch (IOException | RuntimeException e) {
+          Comparator.comparing((UserId id) -> !ranked.contains(id.certification()))
+              .thenComparing(PRIMARY_FIRST));
+      addPrimary();
+      parts.signedParts(PacketTags.PUBLIC_SUBKEY).forEach(this::addSubkey);
+    } catch (RuntimeException e) {
       // The library parses a subpacket only when it is asked for it.
       throw new FormatException(
           "a self-signature of the OpenPGP key is malformed: export it again");
@@ -169,47 +192,59 @@ public final class OpenPgpCertificate {
     return all.get(0);
   }
 
-  public static OpenPgpCertificate of(PGPPublicKeyRing ring) {
-    try {
-      return readAll(ring.getEncoded()).get(0);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   /**
-   * Adds a user ID if it was certified after its last revocation. Unlike a key, a revoked user ID
-   * can come back.
+   * Adds a user ID or a photo if it was certified after its last revocation. Unlike a key, a
+   * revoked user ID can come back.
    */
   private void addUserId(KeyPacket part) {
     Instant revoked =
         revocations(part).map(Revocation::time).max(Comparator.naturalOrder()).orElse(Instant.MIN);
-    String text = new String(part.body().toByteArray(), StandardCharsets.UTF_8);
-    binding(part)
+    boolean isPhoto = part.tag() == PacketTags.USER_ATTRIBUTE;
+    String text = isPhoto ? UserIdText.ofPhoto(part.body()) : UserIdText.of(part.body());
+    parts
+        .binding(part)
         .filter(one -> one.getCreationTime().toInstant().isAfter(revoked))
-        .ifPresent(one -> userIds.add(new UserId(text, part.body(), one)));
+        .ifPresent(one -> (isPhoto ? photos : userIds).add(new UserId(text, part.body(), one)));
   }
 
   /**
-   * Adds the primary key. As in gpg, each property comes from the direct signature, or else from
-   * the newest user ID that states it.
+   * Returns the self-signatures in the order in which gpg looks for a property of the primary key:
+   * the direct one, and then those of user IDs and photos from the newest. It leaves out those that
+   * had expired when the newest was made, so it needs no clock.
    */
-  private void addPrimary(KeyPacket part) {
-    List<PGPSignature> ranked =
-        Stream.concat(binding(part).stream(), userIds.stream().map(UserId::certification)).toList();
-    PGPPublicKey key = ring.getPublicKey();
+  private List<PGPSignature> rank() {
+    List<PGPSignature> all =
+        Stream.concat(
+                parts.binding(parts.first()).stream(),
+                Stream.concat(userIds.stream(), photos.stream())
+                    .map(UserId::certification)
+                    .sorted(Comparator.comparing(PGPSignature::getCreationTime).reversed()))
+            .toList();
+    Instant newest =
+        all.stream()
+            .map(one -> one.getCreationTime().toInstant())
+            .max(Comparator.naturalOrder())
+            .orElse(Instant.MIN);
+    return all.stream().filter(one -> Signatures.end(one).isAfter(newest)).toList();
+  }
+
+  private void addPrimary() {
+    PGPPublicKey key = parts.first().key().orElseThrow();
     keys.add(
         new Key(
             key,
-            ranked.stream().max(Comparator.comparing(PGPSignature::getCreationTime)),
+            ranked.stream()
+                .filter(one -> photos.stream().map(UserId::certification).noneMatch(one::equals))
+                .max(Comparator.comparing(PGPSignature::getCreationTime)),
             maySign(ranked),
             expiry(key, ranked),
-            revocation(part)));
+            revocation(parts.first())));
   }
 
   private void addSubkey(KeyPacket part) {
-    PGPPublicKey key = ring.getPublicKey(part.key().orElseThrow().getFingerprint());
-    binding(part)
+    PGPPublicKey key = part.key().orElseThrow();
+    parts
+        .binding(part)
         .ifPresent(one ->
             keys.add(
                 new Key(
@@ -220,12 +255,6 @@ public final class OpenPgpCertificate {
                         && parts.isAgreed(part, one),
                     earlier(expiry(key, List.of(one)), primary().expires()),
                     revocation(part).or(primary()::revocation))));
-  }
-
-  private Optional<PGPSignature> binding(KeyPacket part) {
-    return parts.signatures(part).stream()
-        .filter(one -> !SelfSignatures.isRevocation(one))
-        .reduce((older, newer) -> newer);
   }
 
   /**
@@ -260,15 +289,24 @@ public final class OpenPgpCertificate {
   /** Returns the key's stated expiry, or the end of its last self-signature if that is earlier. */
   private static Optional<Instant> expiry(PGPPublicKey key, List<PGPSignature> ranked) {
     return earlier(
-        ranked.stream()
-            .map(one -> one.getHashedSubPackets().getKeyExpirationTime())
-            .filter(seconds -> seconds != 0)
-            .findFirst()
-            .map(key.getCreationTime().toInstant()::plusSeconds),
+        statedExpiry(key, ranked),
         ranked.stream()
             .map(Signatures::end)
             .max(Comparator.naturalOrder())
             .filter(Instant.MAX::isAfter));
+  }
+
+  private static Optional<Instant> statedExpiry(PGPPublicKey key, List<PGPSignature> ranked) {
+    return ranked.stream()
+        .map(one -> one.getHashedSubPackets().getKeyExpirationTime())
+        .filter(seconds -> seconds != 0)
+        .findFirst()
+        .map(key.getCreationTime().toInstant()::plusSeconds);
+  }
+
+  /** Returns the expiry that the primary key's self-signatures state, however long they last. */
+  Optional<Instant> statedExpiry() {
+    return statedExpiry(primary().packet(), ranked);
   }
 
   private static Optional<Instant> earlier(Optional<Instant> one, Optional<Instant> other) {
@@ -301,14 +339,24 @@ public final class OpenPgpCertificate {
     return List.copyOf(userIds);
   }
 
+  /** As {@link #userIds()}, without those that have expired. */
+  public List<UserId> userIds(Instant now) {
+    return userIds.stream().filter(one -> !one.hasExpired(now)).toList();
+  }
+
+  /** Returns the photos and other user attributes that are neither revoked nor expired. */
+  List<UserId> photos(Instant now) {
+    return photos.stream().filter(one -> !one.hasExpired(now)).toList();
+  }
+
   /**
-   * Returns the one of {@link #userIds} with exactly this text.
+   * Returns the one of {@link #userIds()} with exactly this text, which may have gpg's escapes.
    *
    * @throws FormatException if there is none
    */
   UserId userId(String text) {
-    return userIds.stream()
-        .filter(one -> one.text().equals(text))
+    return UserIdText.readings(text).stream()
+        .flatMap(raw -> userIds.stream().filter(one -> one.raw().equals(raw)))
         .findFirst()
         .orElseThrow(() ->
             new FormatException(
@@ -316,18 +364,18 @@ public final class OpenPgpCertificate {
                     .formatted(primary().fingerprint())));
   }
 
-  /** Returns the newest self-signature or revocation of a user ID. */
-  Optional<PGPSignature> newestOver(Octets userId) {
-    return parts.signatures(new KeyPacket(PacketTags.USER_ID, userId)).stream()
-        .reduce((older, newer) -> newer);
+  /** Returns the verified signatures over a part, revocations included, from the oldest. */
+  List<PGPSignature> signaturesOver(KeyPacket part) {
+    return parts.signatures(part);
   }
 
   public boolean hasRevokedUserId() {
-    return parts.parts(PacketTags.USER_ID).size() > userIds.size();
+    return parts.signedParts(PacketTags.USER_ID).size() > userIds.size();
   }
 
   /**
-   * Returns all that either copy holds, so an older one undoes nothing.
+   * Returns all that either copy holds, so an older one undoes nothing. This copy's packets keep
+   * their bytes and their order.
    *
    * @throws FormatException if their primary keys differ
    */
@@ -335,12 +383,22 @@ public final class OpenPgpCertificate {
     return new OpenPgpCertificate(parts.union(other.parts));
   }
 
-  public PGPPublicKeyRing ring() {
-    return ring;
+  /** As {@link CertificateParts#with}. */
+  OpenPgpCertificate with(List<Map.Entry<KeyPacket, KeyPacket>> additions, boolean assumed) {
+    return new OpenPgpCertificate(parts.with(additions, assumed));
   }
 
-  /** Returns its packets, without photos and other people's certifications. */
+  /** Returns the packets to publish: all that were read, verified or not, except local ones. */
   public byte[] encoded() {
-    return encoded.clone();
+    return parts.encoded();
+  }
+
+  /** Returns only what the primary key has signed, without photos of over 32 KiB. */
+  public byte[] selfSigned() {
+    try {
+      return parts.selfSigned();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -116,17 +116,19 @@ public record OpenPgpKey(PublicKey key, Instant created) {
     }
   }
 
+  /** Returns the body of a key packet as it is hashed. Versions 5 and 6 have a longer header. */
   static byte[] hashed(byte[] body) {
-    return ByteBuffer.allocate(3 + body.length)
-        .put(HASH_PREFIX)
-        .putShort((short) body.length)
-        .put(body)
-        .array();
+    int version = body[0];
+    ByteBuffer header =
+        version <= PublicKeyPacket.VERSION_4
+            ? ByteBuffer.allocate(3).put(HASH_PREFIX).putShort((short) body.length)
+            : ByteBuffer.allocate(5).put((byte) (HASH_PREFIX + version - 4)).putInt(body.length);
+    return Arrays.concatenate(header.array(), body);
   }
 
   /** Version 4 prescribes SHA-1. The fingerprint only names a key; no check here relies on it. */
   static Octets fingerprintOf(byte[] hashed) {
-    return DocumentDigests.hash("SHA-1", hashed);
+    return DocumentDigests.hash(hashed[0] == HASH_PREFIX ? "SHA-1" : "SHA-256", hashed);
   }
 
   static String text(Octets fingerprint) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.bouncycastle.bcpg.PacketTags;
+import org.bouncycastle.bcpg.PublicKeyPacket;
 import org.bouncycastle.bcpg.sig.KeyFlags;
 import org.bouncycastle.openpgp.PGPPublicKey;
 import org.bouncycastle.openpgp.PGPSignature;
@@ -31,7 +32,7 @@ public record OutsideSubkey(PGPPublicKey packet, int uses, Optional<Octets> back
   /** Returns the text as a fingerprint, if it is one in any of gpg's spellings. */
   public static Optional<String> fingerprintIn(String text) {
     return Optional.of(text.toUpperCase(Locale.ROOT).replaceAll("^0X|[ \\xa0]|!$", ""))
-        .filter(digits -> digits.matches("[0-9A-F]{40}"));
+        .filter(digits -> digits.matches("[0-9A-F]{40}|[0-9A-F]{64}"));
   }
 
   /**
@@ -57,6 +58,17 @@ public record OutsideSubkey(PGPPublicKey packet, int uses, Optional<Octets> back
                             fingerprint,
                             keys.stream().map(OpenPgpCertificate.Key::fingerprint).toList())));
     CertificateEdits.requireUnrevoked(key);
+    if (KeyAlgorithm.of(KeyPacket.of(key.packet()).body()).isWeak()) {
+      throw new FormatException(
+          "key %s is %s, which is too weak, and sq and apt reject it: make one with at least %d bits, or on a curve"
+              .formatted(fingerprint, key.algorithm(), KeyAlgorithm.LEAST_BITS));
+    }
+    if (key.packet().getVersion() != PublicKeyPacket.VERSION_4
+        && (usesOf(key) & KeyFlags.SIGN_DATA) != 0) {
+      throw new FormatException(
+          "key %s makes signatures of version %d, which gpg 2.2 and rpm cannot verify: bind an RSA, Ed25519 or ECDSA key"
+              .formatted(fingerprint, key.packet().getVersion()));
+    }
     PGPPublicKey packet = asSubkey(key.packet().getPublicKeyPacket().getEncodedContents());
     return new OutsideSubkey(packet, usesOf(key), backSignatureIn(file, primary, packet));
   }

@@ -18,7 +18,8 @@ public record RpmKeyFile(OpenPgpCertificate certificate) {
   }
 
   /**
-   * Returns the certificate's packets without its revoked subkeys.
+   * Returns the self-signed packets without the revoked subkeys. Photos and subkeys of newer
+   * versions or algorithms are left out too: they sign no package, and rpm may refuse them.
    *
    * @throws FormatException if the primary key is revoked
    */
@@ -29,11 +30,16 @@ public record RpmKeyFile(OpenPgpCertificate certificate) {
     }
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     boolean kept = true;
-    for (KeyPacket packet : KeyPacket.split(certificate.encoded())) {
+    for (KeyPacket packet : KeyPacket.split(certificate.selfSigned())) {
       if (packet.tag() == PacketTags.PUBLIC_SUBKEY) {
-        String fingerprint =
-            OpenPgpKey.text(Octets.of(packet.key().orElseThrow().getFingerprint()));
-        kept = certificate.find(fingerprint).filter(key -> key.revocation().isEmpty()).isPresent();
+        kept =
+            packet
+                .readableKey()
+                .flatMap(key -> certificate.find(OpenPgpKey.text(Octets.of(key.getFingerprint()))))
+                .filter(key -> key.revocation().isEmpty())
+                .isPresent();
+      } else if (packet.canBeSigned()) {
+        kept = packet.tag() != PacketTags.USER_ATTRIBUTE;
       }
       if (kept) {
         out.writeBytes(packet.encoded());

@@ -34,24 +34,26 @@ final class SelfSignatures {
   /**
    * Returns true if the signature is the signer's, over this part of the primary key's certificate.
    */
-  static boolean holds(
-      PGPSignature one, PGPPublicKey signer, PGPPublicKey primary, KeyPacket part) {
+  static boolean holds(PGPSignature one, PGPPublicKey signer, KeyPacket primary, KeyPacket part) {
     int type = one.getSignatureType();
-    return verifies(
-        one,
-        signer,
-        () ->
-            switch (part.tag()) {
-              case PacketTags.PUBLIC_KEY ->
-                  (type == PGPSignature.DIRECT_KEY || type == PGPSignature.KEY_REVOCATION)
-                      && one.verifyCertification(primary);
-              case PacketTags.USER_ID ->
-                  (one.isCertification() || type == PGPSignature.CERTIFICATION_REVOCATION)
-                      && one.verifyCertification(part.body().toByteArray(), primary);
-              case PacketTags.PUBLIC_SUBKEY ->
-                  (type == PGPSignature.SUBKEY_BINDING || type == PGPSignature.SUBKEY_REVOCATION)
-                      && one.verifyCertification(primary, part.key().orElseThrow());
-              default -> false;
+    boolean fits =
+        switch (part.tag()) {
+          case PacketTags.PUBLIC_KEY ->
+              type == PGPSignature.DIRECT_KEY || type == PGPSignature.KEY_REVOCATION;
+          case PacketTags.USER_ID, PacketTags.USER_ATTRIBUTE ->
+              one.isCertification() || type == PGPSignature.CERTIFICATION_REVOCATION;
+          case PacketTags.PUBLIC_SUBKEY ->
+              (type == PGPSignature.SUBKEY_BINDING || type == PGPSignature.SUBKEY_REVOCATION)
+                  && part.key().isPresent();
+          default -> false;
+        };
+    return fits
+        && verifies(
+            one,
+            signer,
+            () -> {
+              one.update(part.hashedUnder(primary));
+              return one.verify();
             });
   }
 
@@ -66,8 +68,11 @@ final class SelfSignatures {
     return Stream.of(binding.getHashedSubPackets(), binding.getUnhashedSubPackets())
         .flatMap(area -> Stream.of(area.getSubpackets(SignatureSubpacketTags.EMBEDDED_SIGNATURE)))
         .map(inner -> new KeyPacket(PacketTags.SIGNATURE, Octets.of(inner.getData())))
-        .filter(
-            packet -> packet.signature().filter(back -> agrees(back, primary, subkey)).isPresent())
+        .filter(packet ->
+            packet
+                .signature()
+                .map(back -> agrees(back, primary, subkey))
+                .orElseGet(() -> Ed448BackSignature.agrees(packet.body(), primary, subkey)))
         .min(Comparator.comparing((KeyPacket back) -> usesSha1(back)));
   }
 
@@ -76,7 +81,7 @@ final class SelfSignatures {
   }
 
   static boolean usesSha1(KeyPacket signature) {
-    return usesSha1(signature.signature().orElseThrow());
+    return signature.signature().filter(SelfSignatures::usesSha1).isPresent();
   }
 
   /** Returns true if the subkey has agreed to its binding, but only with SHA-1. */

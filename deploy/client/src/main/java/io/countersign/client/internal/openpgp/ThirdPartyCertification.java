@@ -20,22 +20,30 @@ import org.bouncycastle.openpgp.PGPSignature;
  * say that the key is that person's, and delegate no trust.
  */
 public final class ThirdPartyCertification {
-  private final byte[] file;
   private final OpenPgpCertificate otherKey;
   private final List<UserId> userIds;
 
   /**
    * @param file their exported key
-   * @param chosen the user IDs to certify; empty for all that are not revoked
+   * @param chosen the user IDs to certify; empty for all that are neither revoked nor expired
    * @throws FormatException unless the file has one key, with those user IDs
    */
   public ThirdPartyCertification(byte[] file, List<String> chosen) {
-    this.file = file.clone();
+    this(file, chosen, Instant.now());
+  }
+
+  /** As the other constructor, with the time at which a user ID must not have expired. */
+  public ThirdPartyCertification(byte[] file, List<String> chosen, Instant now) {
     this.otherKey = OpenPgpCertificate.readOne(file);
     this.userIds =
         chosen.isEmpty()
-            ? otherKey.userIds()
+            ? otherKey.userIds(now)
             : chosen.stream().distinct().map(otherKey::userId).toList();
+    if (userIds.stream().anyMatch(one -> one.hasExpired(now))) {
+      throw new FormatException(
+          "that user ID of key %s has expired: name another, or ask its owner for a current copy"
+              .formatted(fingerprint()));
+    }
     if (userIds.isEmpty()) {
       throw new FormatException(
           "the key has no valid user ID to certify: ask its owner for what 'gpg --export' writes");
@@ -66,17 +74,16 @@ public final class ThirdPartyCertification {
         .ifPresent(seconds -> subpackets.add(new SignatureExpirationTime(true, seconds)));
     List<Edit> all = new ArrayList<>();
     for (UserId userId : userIds) {
+      KeyPacket part = new KeyPacket(PacketTags.USER_ID, userId.raw());
       KeySignature signature =
           new KeySignature(
               PGPSignature.DEFAULT_CERTIFICATION,
               signer.packet().getPublicKeyPacket(),
               own.algorithm(),
               time,
-              KeyCertification.over(
-                  KeySignature.over(key.getPublicKeyPacket()), userId.raw().toByteArray()),
+              part.hashedUnder(KeyPacket.of(key)),
               subpackets);
-      all.add(
-          new Edit("certify another key", signature, key, Optional.of(userId.raw()), List.of()));
+      all.add(new Edit("certify another key", signature, key, part, List.of()));
     }
     return all;
   }
@@ -103,18 +110,13 @@ public final class ThirdPartyCertification {
   }
 
   /**
-   * Returns the other person's armored key with the new certifications and those that it had.
+   * Returns the other person's armored key with the new certifications, and all that it had.
    *
    * @param values the raw signature for each edit, in the same order
    */
   public Octets attach(List<Edit> edits, List<Octets> values) throws IOException {
-    List<KeyPacket> packets = new ArrayList<>(KeyPacket.split(file));
-    packets.add(KeyPacket.split(otherKey.encoded()).get(0));
-    for (int i = 0; i < edits.size(); i++) {
-      Edit edit = edits.get(i);
-      packets.add(new KeyPacket(PacketTags.USER_ID, edit.userId().orElseThrow()));
-      packets.addAll(KeyPacket.split(edit.signature().packet(values.get(i), List.of())));
-    }
-    return Octets.of(KeyCertificates.armored(OthersSignatures.addedTo(otherKey, packets)));
+    OpenPgpCertificate certified =
+        otherKey.with(CertificateEdits.signed(edits, values), /* assumed= */ false);
+    return Octets.of(Armor.encode(certified.encoded()));
   }
 }

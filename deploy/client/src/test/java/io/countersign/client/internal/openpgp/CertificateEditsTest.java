@@ -127,16 +127,16 @@ class CertificateEditsTest {
     byte[] namesake =
         Arrays.concatenate(
             theirs.packet().getEncoded(), new UserIDPacket("First").getEncoded(), packet);
+    byte[] alone = key.encoded();
+    assertThat(OpenPgpCertificate.readAll(Arrays.concatenate(alone, namesake)).get(0).encoded())
+        .isEqualTo(alone);
+    key = OpenPgpCertificate.readOne(file);
     apply(edits().addUserId("Second"));
 
-    assertThat(
-            new BcPGPPublicKeyRing(OthersSignatures.addedTo(key, file).toByteArray())
-                .getPublicKey()
-                .getSignaturesForID("First"))
+    assertThat(new BcPGPPublicKeyRing(key.encoded()).getPublicKey().getSignaturesForID("First"))
         .toIterable()
         .filteredOn(one -> one.getKeyID() != key.primary().packet().getKeyID())
         .hasSize(1);
-    assertThat(OthersSignatures.addedTo(key, namesake).toByteArray()).isEqualTo(key.encoded());
   }
 
   @Test

@@ -59,7 +59,7 @@ class OldKeysIT {
             sha1,
             null);
     generator.addSubKey(pair(SUBKEY), fields.generate(), null, sha1);
-    old = OpenPgpCertificate.of(generator.generatePublicKeyRing());
+    old = OpenPgpCertificate.readOne(generator.generatePublicKeyRing().getEncoded());
     key = old;
     KeySignature consent =
         KeySignature.back(old.primary().packet().getPublicKeyPacket(), SUBKEY.key(), RSA);
@@ -111,7 +111,7 @@ class OldKeysIT {
       assertThat(CanonicalCertificate.of(read(StrangersPackets.withWrongPrefix(padded))))
           .isEqualTo(rebuilt);
     }
-    assertThat(CanonicalCertificate.of(old)).isEqualTo(Octets.of(old.encoded()));
+    assertThat(CanonicalCertificate.of(old)).isEqualTo(Octets.of(old.selfSigned()));
   }
 
   private static OpenPgpCertificate read(Octets file) {

@@ -1,5 +1,7 @@
 package io.countersign.admin.internal.signing.openpgp;
 
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.admin.internal.signing.JobSigning;
@@ -7,7 +9,6 @@ import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
-import io.countersign.client.internal.openpgp.OthersSignatures;
 import io.countersign.client.internal.openpgp.RpmKeyFile;
 import io.countersign.client.internal.openpgp.Sha1Signatures;
 import io.countersign.deploy.config.internal.TextFile;
@@ -18,12 +19,12 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** Reads, writes and uploads the certificates of the {@code key openpgp} commands. */
-final class CertificateFiles {
+public final class CertificateFiles {
   private static final int MAX_BYTES = 16 * 1024 * 1024;
 
   private CertificateFiles() {}
 
-  static byte[] read(Path file) throws IOException {
+  public static byte[] read(Path file) throws IOException {
     byte[] bytes = TextFile.bytes(file, MAX_BYTES);
     if (bytes.length > MAX_BYTES) {
       throw new FormatException(file + " is larger than 16 MiB: export only the key to change");
@@ -78,16 +79,21 @@ final class CertificateFiles {
       byte[] input,
       OutputFile target)
       throws IOException, InterruptedException {
-    target.write(Octets.of(KeyCertificates.armored(OthersSignatures.addedTo(result, input))));
+    OpenPgpCertificate whole =
+        OpenPgpCertificate.readAll(input).stream()
+            .filter(one -> one.primary().fingerprint().equals(result.primary().fingerprint()))
+            .findFirst()
+            .map(given -> given.merge(result))
+            .orElse(result);
+    target.write(armored(whole));
     try {
       new KeyCertificates(session.access())
-          .put(key, Octets.of(result.encoded()), /* replace= */ false);
+          .put(key, Octets.of(whole.encoded()), /* replace= */ false);
     } catch (ClientException | FormatException e) {
-      session
-          .listener()
-          .progress(
-              "warning: the ring has not stored the result (%s): run 'countersign key openpgp set %s %s', with --replace if it has another certificate"
-                  .formatted(e.getMessage(), key, target));
+      throw new AdminException(
+          Reason.REFUSED,
+          "%s is complete, but the ring has not stored it (%s): run 'countersign key openpgp set %s %1$s', with --replace if it has another certificate"
+              .formatted(target, e.getMessage(), key));
     }
     session
         .listener()
@@ -96,7 +102,7 @@ final class CertificateFiles {
     new Sha1Signatures(result).warnings().forEach(session.listener()::progress);
   }
 
-  static String validity(OpenPgpCertificate.Key key, Instant now) {
+  public static String validity(OpenPgpCertificate.Key key, Instant now) {
     return "%s %s %s"
         .formatted(
             key.isPrimary() ? "key" : "subkey",
