@@ -61,9 +61,7 @@
     <excludedGroups>slow</excludedGroups>
     <akka.version>2.8.5</akka.version>
     <jetty.version>12.1.16</jetty.version>
-    <!-- Not before 3.3.0: earlier versions can lose an acknowledged write (RATIS-2605). -->
     <ratis.version>3.3.0</ratis.version>
-    <!-- The line with long-term support. 2.23 applies the limit on strings to Base64 values too, and so refuses large stored rows. -->
     <jackson.version>2.23.1</jackson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -76,9 +74,11 @@
     <optional.package>package</optional.package>
   </properties>
 
+  <!-- The comment in each of these dependencies is copied to deploy/docs/reference/libraries.md. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
+        <!-- JSON and CBOR. -->
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
@@ -86,6 +86,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <!-- Actors, the cluster and persistence. This version is pinned for its licence, and gets no fixes. -->
         <groupId>com.typesafe.akka</groupId>
         <artifactId>akka-bom_2.13</artifactId>
         <version>${akka.version}</version>
@@ -93,6 +94,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <!-- Tests only. -->
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
         <version>6.1.3</version>
@@ -100,82 +102,100 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <!-- The API, console, ACME, CRLs and crypto service, without servlets or HTTP/2. It has no setting for a head's lines or time, so
+             `StrictConnection` extends its internal class `HttpConnection`. A device's listener is the JDK's, and takes one request per
+             connection. -->
         <groupId>org.eclipse.jetty</groupId>
         <artifactId>jetty-server</artifactId>
         <version>${jetty.version}</version>
       </dependency>
       <dependency>
+        <!-- Replicating the journal, with a transport of our own. Its jar of shaded libraries has gRPC and Netty, which are never started. A device
+             loads none of it. Versions before 3.3.0 can lose an acknowledged write (RATIS-2605). -->
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-server</artifactId>
         <version>${ratis.version}</version>
       </dependency>
       <dependency>
+        <!-- Ratis's metrics, without which it does not start. -->
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-metrics-default</artifactId>
         <version>${ratis.version}</version>
       </dependency>
       <dependency>
+        <!-- The journal in PostgreSQL. -->
         <groupId>com.lightbend.akka</groupId>
         <artifactId>akka-persistence-jdbc_2.13</artifactId>
         <version>5.2.1</version>
       </dependency>
       <dependency>
+        <!-- The JDBC driver. -->
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
         <version>42.7.15</version>
       </dependency>
       <dependency>
+        <!-- Akka's runtime. -->
         <groupId>org.scala-lang</groupId>
         <artifactId>scala-library</artifactId>
         <version>2.13.18</version>
       </dependency>
       <dependency>
+        <!-- Configuration files in HOCON. -->
         <groupId>com.typesafe</groupId>
         <artifactId>config</artifactId>
         <version>1.4.10</version>
       </dependency>
       <dependency>
+        <!-- The interface for logging. -->
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
         <version>${slf4j.version}</version>
       </dependency>
       <dependency>
+        <!-- The nodes' output. -->
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
         <version>${logback.version}</version>
       </dependency>
       <dependency>
+        <!-- Bouncy Castle, for ASN.1 and scrypt. It is never shaded: `countersign-jca.jar` nests its jars unchanged. -->
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcprov-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
+        <!-- Part of Bouncy Castle: the ASN.1 types that its other jars need. -->
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcutil-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
+        <!-- Part of Bouncy Castle: certificates and CMS. -->
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
+        <!-- Part of Bouncy Castle: OpenPGP. -->
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpg-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
+        <!-- Passkeys. It is built on Jackson 3, which is shipped beside Jackson 2. -->
         <groupId>com.webauthn4j</groupId>
         <artifactId>webauthn4j-core</artifactId>
         <version>0.32.0.RELEASE</version>
       </dependency>
       <dependency>
+        <!-- Users' JWS and JWK. The ring's own signed objects do not use it. -->
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
         <version>10.11.2</version>
       </dependency>
       <dependency>
-        <!-- Only the streaming cipher, which needs none of the libraries for key sets. -->
+        <!-- The crypto service's streams. They need only the streaming cipher, so Protobuf and Gson, which serve key sets, are left out. -->
         <groupId>com.google.crypto.tink</groupId>
         <artifactId>tink</artifactId>
         <version>1.24.0</version>
@@ -187,38 +207,45 @@
         </exclusions>
       </dependency>
       <dependency>
+        <!-- Unpacking an index's xz. -->
         <groupId>org.tukaani</groupId>
         <artifactId>xz</artifactId>
         <version>1.13</version>
       </dependency>
       <dependency>
+        <!-- Unpacking an index's zstd. Only its decoder in Java is used, so the native libraries in its jar are never loaded. -->
         <groupId>io.airlift</groupId>
         <artifactId>aircompressor-v3</artifactId>
         <version>3.18</version>
       </dependency>
       <dependency>
-        <!-- With the three libraries that it needs, in the versions that it names. -->
+        <!-- Unpacking zip and bzip2. It reads only packages to be released, or whose hash was checked, and the files of an index. For releases, our
+             `TarReader` reads tar headers, to keep the bytes of names. -->
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-compress</artifactId>
         <version>1.28.0</version>
       </dependency>
       <dependency>
+        <!-- Commons Compress needs it. -->
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
         <version>2.22.0</version>
       </dependency>
       <dependency>
+        <!-- Commons Compress needs it. -->
         <groupId>commons-codec</groupId>
         <artifactId>commons-codec</artifactId>
         <version>1.23.0</version>
       </dependency>
       <dependency>
+        <!-- Commons Compress needs it. -->
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-lang3</artifactId>
         <version>3.22.0</version>
       </dependency>
       <dependency>
-        <!-- Only its writer of MSI files, on this build's Bouncy Castle. -->
+        <!-- Writing an MSI's signature, with Apache POI and this build's Bouncy Castle. What the two need for key services and spreadsheets is left
+             out. It is not used for PE files, where it changes the version and order of earlier signatures. -->
         <groupId>net.jsign</groupId>
         <artifactId>jsign-core</artifactId>
         <version>7.4</version>
@@ -242,55 +269,64 @@
         </exclusions>
       </dependency>
       <dependency>
-        <!-- For Apache POI, which names a version that has CVE-2026-49844. -->
+        <!-- Apache POI logs through it, and names a version that has CVE-2026-49844. Log4j's core is not shipped. -->
         <groupId>org.apache.logging.log4j</groupId>
         <artifactId>log4j-api</artifactId>
         <version>2.26.1</version>
       </dependency>
       <dependency>
+        <!-- Passing POI's messages to SLF4J. -->
         <groupId>org.apache.logging.log4j</groupId>
         <artifactId>log4j-to-slf4j</artifactId>
         <version>2.26.1</version>
       </dependency>
       <dependency>
+        <!-- The crypto service's LDAP logon. -->
         <groupId>com.unboundid</groupId>
         <artifactId>unboundid-ldapsdk</artifactId>
         <version>7.0.7</version>
       </dependency>
       <dependency>
+        <!-- Native arithmetic. It calls the system's libcrypto 3, libsodium and libargon2. -->
         <groupId>net.java.dev.jna</groupId>
         <artifactId>jna</artifactId>
         <version>5.19.1</version>
       </dependency>
       <dependency>
+        <!-- The fallback engine, and AES-GCM, SHA-256 and ECDSA. It is optional. Under the quick compiler, Java's own AES-GCM and SHA-256 do not use
+             the CPU's instructions for them. -->
         <groupId>org.conscrypt</groupId>
         <artifactId>conscrypt-openjdk-uber</artifactId>
         <version>2.10.0</version>
       </dependency>
       <dependency>
+        <!-- Metrics. -->
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
         <version>1.10.0</version>
       </dependency>
       <dependency>
+        <!-- The DNS queries of ACME validators. -->
         <groupId>dnsjava</groupId>
         <artifactId>dnsjava</artifactId>
         <version>3.7.1</version>
       </dependency>
       <dependency>
+        <!-- The HTTP calls of ACME validators. The JDK's HTTP client cannot be told which address to use. -->
         <groupId>org.apache.httpcomponents.core5</groupId>
         <artifactId>httpcore5</artifactId>
         <version>5.5.1</version>
       </dependency>
       <dependency>
+        <!-- Mail. -->
         <groupId>org.eclipse.angus</groupId>
         <artifactId>angus-mail</artifactId>
         <version>2.0.5</version>
       </dependency>
       <dependency>
+        <!-- Tests only. Later versions offer STARTTLS, and a test needs a server without it. -->
         <groupId>com.icegreen</groupId>
         <artifactId>greenmail</artifactId>
-        <!-- Later versions offer STARTTLS, and a test needs a server without it. -->
         <version>2.1.8</version>
         <exclusions>
           <!-- A second copy of angus-mail and its APIs. -->
@@ -305,26 +341,31 @@
         </exclusions>
       </dependency>
       <dependency>
+        <!-- The command line's options. -->
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>4.7.7</version>
       </dependency>
       <dependency>
+        <!-- Annotations that say what may be null. -->
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
       </dependency>
       <dependency>
+        <!-- Tests only. -->
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
         <version>3.27.7</version>
       </dependency>
       <dependency>
+        <!-- Tests only. -->
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
         <version>3.0.9</version>
       </dependency>
       <dependency>
+        <!-- Tests only. -->
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>1.5.1</version>

@@ -76,7 +76,6 @@
       <artifactId>ratis-server</artifactId>
     </dependency>
     <dependency>
-      <!-- Ratis does not start without an implementation of its metrics. -->
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-metrics-default</artifactId>
       <scope>runtime</scope>

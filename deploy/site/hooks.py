@@ -3,6 +3,7 @@
 A warning fails the build.
 """
 import html
+import json
 import logging
 import re
 import shutil
@@ -41,6 +42,9 @@ def on_nav(nav, config, files):
 
 def on_page_markdown(markdown, page, **_):
     page.meta['source'] = markdown
+    # Takes the title from the first heading. MkDocs finds none after the comments with which a generated page begins.
+    if markdown.startswith('<!-- generated -->'):
+        page.title = re.search(r'^# (.+)', markdown, re.MULTILINE)[1]
     return ''
 
 
@@ -52,6 +56,14 @@ def on_page_content(_, page, config, files):
     for block in body.iter('pre'):
         highlight(block)
     return ''.join(ElementTree.tostring(element, encoding='unicode', method='html') for element in body)
+
+
+def on_post_build(config):
+    """Makes the search treat the page of routes as one document. Its many short sections would outrank the guides."""
+    file = Path(config.site_dir, 'search/search_index.json')
+    index = json.loads(file.read_text('utf-8'))
+    index['docs'] = [entry for entry in index['docs'] if not entry['location'].startswith('reference/routes.html#')]
+    file.write_text(json.dumps(index), 'utf-8')
 
 
 def parse(markdown, page):

@@ -101,11 +101,14 @@ nav:
       - reference/ci-jobs.md
       - reference/signing-list.md
       - reference/api.md
+      - reference/routes.md
+      - reference/exit-codes.md
       - reference/codes.md
       - reference/timeouts.md
       - reference/formats.md
       - reference/audit-log.md
       - reference/dependencies.md
+      - reference/libraries.md
   - Develop:
       - develop/java-client.md
       - develop/architecture.md

@@ -25,7 +25,7 @@ final class Operator {
   /** Longer than the ten minutes for which a vote can hold up another record. */
   static final Duration TIMEOUT = Duration.ofMinutes(12);
 
-  // Exit codes, as docs/reference/codes.md lists them.
+  // Exit codes, as docs/reference/exit-codes.md lists them.
   static final int PENDING = 4;
   private static final int DONE = 0;
   private static final int REMOTE = 2;

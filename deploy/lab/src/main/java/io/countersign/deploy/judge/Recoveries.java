@@ -20,7 +20,7 @@ final class Recoveries {
 
   private static final int KILLED = 137;
 
-  /** The exit codes that each fault may cause in its victim: see docs/reference/codes.md. */
+  /** The exit codes that each fault may cause in its victim: see docs/reference/exit-codes.md. */
   private static final Map<String, Set<Integer>> CAUSED =
       Map.ofEntries(
           Map.entry("kill", Set.of(KILLED)),

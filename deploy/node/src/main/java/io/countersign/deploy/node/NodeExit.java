@@ -2,28 +2,32 @@ package io.countersign.deploy.node;
 
 /**
  * Exit codes of a node process, which tell its supervisor whether to restart it. They do not
- * overlap with the command line's codes. See docs/reference/codes.md.
+ * overlap with the command line's codes. Their comments are copied to docs/reference/exit-codes.md.
  */
 public enum NodeExit {
-  /** The configuration is invalid; an operator must fix it. */
+  /// The configuration is wrong, or a file does not match the record. Fix it, and start the node.
   CONFIG(64, false),
-  /** A log, journal, share or card is damaged or belongs to another node; needs an operator. */
+  /// A log, journal, share file or card is damaged or another node's, or the node was rolled back.
   INTEGRITY(65, false),
-  /** An address is in use, or a system service failed. */
+  /// An address or the log is in use, or a system service failed. Or the machine's clock is outside
+  /// the validity of the node's certificate, or is behind the log.
   UNAVAILABLE(69, true),
-  /** An internal error. */
+  /// A bug, such as five crashes of the node's cluster member in ten minutes.
   FAULT(70, true),
-  /** The audit log cannot be written, and a node must log before it acts (I7). */
+  /// The audit log cannot be opened, or is writable again after a failure.
   LOG_UNWRITABLE(74, true),
-  /** The node left or was removed from the cluster; it rejoins when restarted. */
+  /// The node restarts to rejoin. A coordinator left the cluster or was removed, the clock of an
+  /// approvers' node was set back, or a record moved the node, listed a card of its `node.conf` or
+  /// replaced its keys. With replaced keys it then exits with 64 until `node install` has run.
   REJOIN(75, true),
-  /** The active coordinator lost its lease or its majority; it restarts as a standby. */
+  /// A coordinator restarts as a standby. It lost its lease or its majority, or met damage in a
+  /// journal that it will copy again.
   STANDBY(76, true),
-  /** Secret files are accessible to other users, or unreadable. */
+  /// Others can read a secret, or write `node.conf` or the record, or a file is unreadable.
   PERMISSIONS(77, false),
-  /** The device has destroyed its shares and cannot start again. */
+  /// The device has erased its shares, and cannot start again.
   ERASED(78, false),
-  /** The ring's configuration revokes this node, so other nodes reject it. */
+  /// The node is revoked, so other nodes reject it.
   REVOKED(79, false);
 
   private final int code;

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.deploy.cli.CountersignCommand;
 import io.countersign.deploy.cli.internal.help.CommandPage;
+import io.countersign.deploy.manual.GeneratedPage;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,28 +21,16 @@ class CliReferenceIT {
   /** The number of commands from which an option is described only once. */
   private static final int COMMON = 4;
 
-  private static final String REGENERATE = "countersign.regenerate";
-  private static final String HOW =
-      "mvn test -Dtest=CliReferenceIT -Dsurefire.failIfNoSpecifiedTests=false -D"
-          + REGENERATE
-          + "=true";
-
   @Test
   void referencePageIsCurrent() throws IOException {
     String expected = markdown(new CommandPage(CountersignCommand.commandLine().getCommandSpec()));
-    Path docs = Files.isDirectory(Path.of("docs")) ? Path.of("docs") : Path.of("../docs");
-    Path page = docs.resolve("reference/cli.md");
-    if (Boolean.getBoolean(REGENERATE)) {
-      Files.writeString(page, expected);
-    }
 
     assertThat(expected).contains("## countersign lab drill chaos\n");
-    assertThat(page).as("The page is out of date. Regenerate it with: " + HOW).hasContent(expected);
+    GeneratedPage.requireCurrent("cli.md", getClass(), expected);
   }
 
   private static String markdown(CommandPage root) {
     StringBuilder out = new StringBuilder("# Command reference\n\n");
-    out.append("<!-- Generated from the help texts. Regenerate with: " + HOW + " -->\n\n");
     out.append("Results go to standard output; progress and errors go to standard error.\n");
     out.append("Every command accepts `--help` and `--version`.\n");
     Map<Map.Entry<String, String>, Long> uses =
