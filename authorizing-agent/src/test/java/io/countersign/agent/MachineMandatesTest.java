@@ -118,7 +118,7 @@ class MachineMandatesTest {
   @Test
   void aSignatureOverAnOpenPgpKeyIsDeclinedInEveryVersion() {
     rules(rule("*", 0));
-    for (Octets bytes : TestKeySignatures.inOtherVersions(0x20)) {
+    for (Octets bytes : TestKeySignatures.inOtherVersions(0x1f)) {
       declines(enclosing("a.jar", bytes), true, "a signature over an OpenPGP key");
     }
     TestKeySignatures.inOtherVersions(0).forEach(bytes -> approves(enclosing("keys.gpg", bytes)));
@@ -130,7 +130,7 @@ class MachineMandatesTest {
     rules(rule("*", 0));
     for (Mandate one :
         List.of(
-            MAKE.batch(TestKeySignatures.NAME), enclosing("a.jar", 0x13), enclosing(first, 0x20))) {
+            MAKE.batch(TestKeySignatures.NAME), enclosing("a.jar", 0x13), enclosing(first, 0x28))) {
       declines(one, true, "a signature over an OpenPGP key");
     }
     Octets alone = TestKeySignatures.ofType(0x18);

@@ -21,8 +21,8 @@ import java.util.stream.IntStream;
 
 /**
  * A signature that may leave the coordinator. The only way to get an instance is to verify the
- * stored bytes again (I4). For a key of purpose {@code unwrap} it holds the sealed partial
- * decryptions instead, which only the requester can verify.
+ * stored bytes again (I4). For a key of purpose {@code unwrap}, and for a request with a seal, it
+ * holds the devices' sealed values instead, which only the requester can verify.
  */
 public final class ReleasedSignature {
   private final Octets octets;
@@ -48,6 +48,7 @@ public final class ReleasedSignature {
       Supplier<ReleasedEvidence> evidence) {
     boolean sound =
         request.key().record().unwraps()
+            || request.request().hasSeal()
             || (!verified.isEmpty()
                 && Octets.join(verified.stream().map(Signature::octets).toList()).equals(octets))
             || (octets.length() == request.requests().size() * KeyType.signatureBytes(request.key())

@@ -7,6 +7,7 @@ import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.key.Contributions;
+import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.ed25519.NonceCommitment;
 import io.countersign.protocol.internal.unwrap.PartialSealing;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
@@ -127,7 +128,12 @@ final class ShareSigner {
 
   private Outcome computed(Job job, ShareVault.Held held) {
     if (job instanceof Job.Decrypt decrypt) {
-      return sealedPartial(held, decrypt);
+      EncodedMessage capsule =
+          decrypt.document().message(decrypt.asked(), held.record(), job.header());
+      return sealedPartial(held, job.header(), capsule, decrypt.document().recipient());
+    }
+    if (job instanceof Job.Sealed sealed) {
+      return sealedSignature(held, sealed);
     }
     if (job instanceof Job.FrostPartial frost) {
       HeaderHash header = job.header().hash();
@@ -194,17 +200,30 @@ final class ShareSigner {
         values, sign(Contributions.receipt(job.header().hash(), held.share().device(), statement)));
   }
 
-  /** Always includes the proof: only the requester can tell that a value is wrong. */
-  private Outcome sealedPartial(ShareVault.Held held, Job.Decrypt job) {
-    SessionHeader header = job.header();
-    EncodedMessage capsule = job.document().message(job.asked(), held.record(), header);
+  /** Computes a partial signature and seals it. */
+  private Outcome sealedSignature(ShareVault.Held held, Job.Sealed job) {
+    if (!KeyType.of(held.record().family()).needsNonces()) {
+      return sealedPartial(held, job.header(), held.record().encode(job.header()), job.recipient());
+    }
+    HeaderHash header = job.header().hash();
+    int index = held.share().device();
+    Octets partial =
+        nonces.sign(job.request(), header, job.commitments(), held.record(), held.share());
+    Octets sealed = PartialSealing.seal(job.recipient(), header, index, partial.toByteArray());
+    return new Job.PartialMade(
+        sealed, sign(PartialSealing.signed(header, index, job.commitments(), sealed)));
+  }
+
+  /** Seals an RSA value with its proof, because only the requester can tell that it is wrong. */
+  private Outcome sealedPartial(
+      ShareVault.Held held, SessionHeader header, EncodedMessage message, Octets recipient) {
     PartialSigner signer = partialSigner(held);
-    PartialSignature partial = signer.partial(header, capsule);
+    PartialSignature partial = signer.partial(header, message);
     Octets sealed =
         PartialSealing.seal(
-            job.document(), held.record(), header.hash(), partial, signer.prove(header, capsule));
+            recipient, held.record(), header.hash(), partial, signer.prove(header, message));
     return new Job.PartialMade(
-        sealed, sign(PartialSealing.signed(header.hash(), partial.device(), sealed)));
+        sealed, sign(PartialSealing.signed(header.hash(), partial.device(), Map.of(), sealed)));
   }
 
   private Outcome proof(ShareVault.Held held, EncodedMessage em, Job job) {

@@ -259,7 +259,7 @@ class MandateDeviceTest {
   static Stream<Octets> keySignatures() {
     return Stream.concat(
         Stream.of(TestKeySignatures.ofType(0x18)),
-        TestKeySignatures.inOtherVersions(0x20).stream());
+        TestKeySignatures.inOtherVersions(0x1f).stream());
   }
 
   @ParameterizedTest

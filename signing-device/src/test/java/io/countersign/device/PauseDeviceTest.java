@@ -10,6 +10,7 @@ import io.countersign.device.internal.log.LedgerSnapshot;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.Seal;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.request.FirstCertification;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
@@ -408,7 +409,10 @@ class PauseDeviceTest {
   private static TestAttempt keySignature(Octets content) {
     TestMandates.Draft draft = MAKE.use(MAKE.grant(1), KeySignatures.NAME + "revoke");
     draft.content = content;
-    return attempt(draft.sign());
+    boolean ofWholeKey =
+        KeySignatures.over(content).filter(form -> form.type() == 0x20).isPresent();
+    Seal seal = new Seal(Octets.of(Bench.agreement(1).spki()), List.of());
+    return attempt(ofWholeKey ? Bench.sign(draft.request().withSeal(seal)) : draft.sign());
   }
 
   private static TestAttempt attempt(SignedRequest request) {

@@ -35,15 +35,20 @@ import javax.net.ssl.SSLEngine;
 final class ServedRing implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  final TestRing made = TestRing.of(2, 3);
-  final RecordTaker.Keeper records = new Kept();
+  final TestRing made;
+  final RecordTaker.Keeper records;
   final RingAccess access;
   final int port;
   final AtomicInteger connections = new AtomicInteger();
   final ActorTestKit kit;
 
-  private final class Kept implements RecordTaker.Keeper {
-    private final Map<Long, String> texts = new ConcurrentHashMap<>(Map.of(0L, made.text()));
+  private static final class Kept implements RecordTaker.Keeper {
+    private final Map<Long, String> texts = new ConcurrentHashMap<>();
+
+    Kept(String first, List<String> later) {
+      texts.put(0L, first);
+      later.forEach(text -> texts.put((long) texts.size(), text));
+    }
 
     @Override
     public void keep(Ring.Next next) {
@@ -60,6 +65,15 @@ final class ServedRing implements AutoCloseable {
    * @param between puts the test's own handling before the API
    */
   ServedRing(Path folder, UnaryOperator<ApiServer.Handler> between) throws Exception {
+    this(folder, TestRing.of(2, 3), List.of(), between);
+  }
+
+  /** Starts a ring that has already taken the records {@code later}. */
+  ServedRing(
+      Path folder, TestRing made, List<String> later, UnaryOperator<ApiServer.Handler> between)
+      throws Exception {
+    this.made = made;
+    records = new Kept(made.text(), later);
     kit = LostNodeTest.kit(folder);
     NodeFiles files = NodeFiles.write(made, folder);
     TestProbe<RingOfActors.Event> events = kit.createTestProbe();

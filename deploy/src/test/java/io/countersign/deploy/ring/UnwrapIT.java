@@ -47,6 +47,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -150,13 +151,13 @@ class UnwrapIT {
     Octets sealed =
         readable
             ? PartialSealing.seal(
-                document,
+                document.recipient(),
                 record,
                 header,
                 new PartialSignature(1, BigInteger.valueOf(4)),
                 new ProofOfCorrectness(BigInteger.ONE, BigInteger.ONE))
             : real.header();
-    byte[] signed = PartialSealing.signed(header, 1, sealed).toByteArray();
+    byte[] signed = PartialSealing.signed(header, 1, Map.of(), sealed).toByteArray();
     Octets signature = Octets.of(MADE.identity("device-1").sign(signed));
     return new PartiallySigned(real.request(), real.attempt(), real.header(), 1, sealed, signature);
   }

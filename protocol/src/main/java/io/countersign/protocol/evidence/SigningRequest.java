@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A client's request to sign one document with one key and algorithm. Its id is the SHA-256 of the
  * signed JWS payload, so a request always has the same id everywhere (I6).
  *
- * @param v version: 1; 2 with a note; 3 with any later optional field
+ * @param v version: 1; 2 with a note; 3 with loseKeys or a subject; 4 with a seal
  * @param key name of the key
  * @param purpose one of the key's purposes, stated here so that the requester's signature covers
  *     it; or {@code batch} or {@code grant} for a request that is only approved
@@ -35,10 +35,11 @@ import org.jspecify.annotations.Nullable;
  * @param loseKeys the keys that a change of the ring may lose for good, separated by commas; empty
  *     for none
  * @param subject the file that the document was made from, or null
+ * @param seal the key to which devices encrypt their parts; null for an ordinary signature
  */
-@MayLack("subject")
+@MayLack({"subject", "seal"})
 @ReadsUpTo(
-    value = SigningRequest.EXTENDED_VERSION,
+    value = SigningRequest.SEALED_VERSION,
     adds = {"note", "loseKeys"})
 public record SigningRequest(
     int v,
@@ -56,15 +57,19 @@ public record SigningRequest(
     String nonce,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) String note,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) String loseKeys,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FileSubject subject) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FileSubject subject,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Seal seal) {
   public static final String TYPE = "countersign-request+jws";
   public static final int VERSION = 1;
 
   /** The version that has a {@link #note}. */
   static final int NOTED_VERSION = 2;
 
-  /** The version that has at least one of the optional fields after the note. */
+  /** The version that has {@link #loseKeys} or a {@link #subject}. */
   static final int EXTENDED_VERSION = 3;
+
+  /** The version that has a {@link #seal}. A node that cannot seal refuses it. */
+  static final int SEALED_VERSION = 4;
 
   /** Maximum validity of a request: 400 days. */
   public static final long MAX_VALIDITY_SECONDS = 400L * 24 * 3600;
@@ -80,14 +85,22 @@ public record SigningRequest(
   public static final String MODE_ANY = "any";
 
   public SigningRequest {
+    check((seal != null) == (v == SEALED_VERSION), "version 4 has a seal, and no other has");
+    check(
+        seal == null
+            || (RequestKind.of(purpose) == RequestKind.DOCUMENT
+                && mode.equals("parallel")
+                && form.equals(FORM_CONTENT)),
+        "a seal needs the purpose document, mode parallel and form content");
     Remarks.require(
         "request",
         "note",
         note,
-        loseKeys.isEmpty() && subject == null ? v : version(note, "", null),
+        loseKeys.isEmpty() && subject == null && seal == null ? v : version(note, "", null, null),
         NOTED_VERSION);
     check(
-        subject == null || (v == EXTENDED_VERSION && RequestKind.of(purpose).signsFiles()),
+        subject == null
+            || ((v == EXTENDED_VERSION || seal != null) && RequestKind.of(purpose).signsFiles()),
         "a subject needs version 3 and the purpose document, cms or jws");
     if (!loseKeys.isEmpty()) {
       check(
@@ -123,6 +136,29 @@ public record SigningRequest(
             + MAX_VALIDITY_SECONDS
             + " s, and end before the year 10000");
     check(Hex.spells(nonce, 16), "nonce must be 16 bytes in lower-case hex");
+  }
+
+  /** Creates a request that has no seal. */
+  public SigningRequest(
+      int v,
+      String key,
+      String purpose,
+      String alg,
+      String mode,
+      String digest,
+      long size,
+      String name,
+      String form,
+      String requester,
+      long notBefore,
+      long notAfter,
+      String nonce,
+      String note,
+      String loseKeys,
+      @Nullable FileSubject subject) {
+    this(
+        v, key, purpose, alg, mode, digest, size, name, form, requester, notBefore, notAfter, nonce,
+        note, loseKeys, subject, null);
   }
 
   /** Creates a request that has no subject and may lose no key. */
@@ -172,17 +208,27 @@ public record SigningRequest(
    * @param text one line of at most 256 characters; empty for none
    */
   public SigningRequest withNote(String text) {
-    return with(text, loseKeys, subject);
+    return with(text, loseKeys, subject, seal);
   }
 
   /** Returns this request with {@link #loseKeys}, in the earliest version that can hold them. */
   public SigningRequest withLoseKeys(String keys) {
-    return with(note, keys, subject);
+    return with(note, keys, subject, seal);
   }
 
   /** Returns this request with a subject or none, in the earliest version that can hold it. */
   public SigningRequest withSubject(@Nullable FileSubject file) {
-    return with(note, loseKeys, file);
+    return with(note, loseKeys, file, seal);
+  }
+
+  /** Returns this request with a seal. */
+  public SigningRequest withSeal(Seal wanted) {
+    return with(note, loseKeys, subject, wanted);
+  }
+
+  /** Returns true if only the requester can combine this request's signature. */
+  public boolean hasSeal() {
+    return seal != null;
   }
 
   /** Returns this request with its document enclosed, or given by its digest. */
@@ -190,19 +236,24 @@ public record SigningRequest(
     String other = document ? FORM_CONTENT : FORM_DIGEST;
     return new SigningRequest(
         v, key, purpose, alg, mode, digest, size, name, other, requester, notBefore, notAfter,
-        nonce, note, loseKeys, subject);
+        nonce, note, loseKeys, subject, seal);
   }
 
-  private static int version(String note, String loseKeys, @Nullable FileSubject subject) {
+  private static int version(
+      String note, String loseKeys, @Nullable FileSubject subject, @Nullable Seal seal) {
+    if (seal != null) {
+      return SEALED_VERSION;
+    }
     if (!loseKeys.isEmpty() || subject != null) {
       return EXTENDED_VERSION;
     }
     return note.isEmpty() ? VERSION : NOTED_VERSION;
   }
 
-  private SigningRequest with(String text, String keys, @Nullable FileSubject file) {
+  private SigningRequest with(
+      String text, String keys, @Nullable FileSubject file, @Nullable Seal wanted) {
     return new SigningRequest(
-        version(text, keys, file),
+        version(text, keys, file, wanted),
         key,
         purpose,
         alg,
@@ -217,7 +268,8 @@ public record SigningRequest(
         nonce,
         text,
         keys,
-        file);
+        file,
+        wanted);
   }
 
   public SignatureAlgorithm algorithm() {

@@ -172,24 +172,33 @@ final class AttemptCheck {
   }
 
   /**
-   * Returns the result of an unwrap request, as the coordinator released it.
+   * Returns the result of an unwrap request or a sealed one, as the coordinator released it.
    *
    * @throws EvidenceException {@code evidence:missing}, {@code partial:signature}
    */
   Octets sealed(int attempt) {
     List<SealedPartials.Part> parts = new ArrayList<>();
+    Map<Integer, Octets> commitments = commitments();
     for (Signer signer : signers) {
-      Octets signed = PartialSealing.signed(header.hash(), signer.device(), signer.y());
+      Octets signed =
+          PartialSealing.signed(header.hash(), signer.device(), commitments, signer.y());
       require(signer, "the sealed value", "partial:signature", signer.signature(), signed);
-      parts.add(new SealedPartials.Part(signer.device(), signer.y(), signer.signature()));
+      parts.add(
+          new SealedPartials.Part(
+              signer.device(), signer.y(), signer.signature(), commitments.get(signer.device())));
     }
     return new SealedPartials(attempt, record.keyId().octets(), header.row(), parts).encode();
   }
 
-  private Signature aggregated(Optional<Octets> message) {
+  private Map<Integer, Octets> commitments() {
     Map<Integer, Octets> commitments = new HashMap<>();
     signers.forEach(
         signer -> commitments.put(signer.device(), Contributions.commitment(signer.vote())));
+    return commitments;
+  }
+
+  private Signature aggregated(Optional<Octets> message) {
+    Map<Integer, Octets> commitments = commitments();
     Map<Integer, Octets> partials = new HashMap<>();
     for (Signer signer : signers) {
       require(

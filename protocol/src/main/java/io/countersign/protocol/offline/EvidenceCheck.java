@@ -123,8 +123,9 @@ public final class EvidenceCheck {
 
   /**
    * Checks an evidence file by itself. The result holds for the digest in its request, and says
-   * nothing about any particular file. This alone also takes the evidence of an unwrap request,
-   * whose values are sealed: it shows who gave them, and not that they are right.
+   * nothing about any particular file. This alone also takes the evidence of an unwrap request or
+   * of one with a seal, whose values are encrypted: it shows who gave them, and not that they are
+   * right.
    */
   public static EvidenceReport report(EvidenceFile file, Octets pin) {
     EvidenceCheck check = new EvidenceCheck(file, ring(file.records(), pin));
@@ -165,10 +166,15 @@ public final class EvidenceCheck {
 
   private static EvidenceCheck ofSignature(EvidenceFile file, Ring ring) {
     EvidenceCheck check = new EvidenceCheck(file, ring);
-    if (check.key.record().unwraps()) {
-      throw Findings.unsigned();
+    if (check.isSealed()) {
+      throw Findings.unsigned(check.request.request());
     }
     return check;
+  }
+
+  /** Returns true if the devices encrypted their values to the requester. */
+  private boolean isSealed() {
+    return key.record().unwraps() || request.request().hasSeal();
   }
 
   private Optional<Use> use() {
@@ -258,7 +264,7 @@ public final class EvidenceCheck {
           slice.get().signature(use.orElseThrow().slot(), asked, document, ofEntry.orElseThrow());
     } else {
       attempt.requireVotes(NonceCommitment.BYTES);
-      made = key.record().unwraps() ? null : attempt.signature(document);
+      made = isSealed() ? null : attempt.signature(document);
     }
     Octets result = made == null ? attempt.sealed(file.attempt()) : made.octets();
     if (signature.isPresent() && !signature.get().equals(result)) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param coordinator the coordinator that logged the release
  * @param at the time of release, by that coordinator's clock
  * @param signature the RSA signature combined from the partial signatures; null for an unwrap
- *     request
+ *     request, and for one with a seal
  */
 public record Findings(
     String ring,
@@ -38,18 +38,29 @@ public record Findings(
     devices = List.copyOf(devices);
   }
 
+  /** Returns false if the devices encrypted their values, so that only the approval is proved. */
+  public boolean hasSignature() {
+    return signature != null;
+  }
+
   /**
-   * @throws EvidenceException {@code evidence:unwrap} for an unwrap request
+   * @throws EvidenceException {@code evidence:unwrap} for an unwrap request, {@code
+   *     evidence:sealed} for one with a seal
    */
   @Override
   public Signature signature() {
     if (signature == null) {
-      throw unsigned();
+      throw unsigned(request);
     }
     return signature;
   }
 
-  static EvidenceException unsigned() {
+  static EvidenceException unsigned(SigningRequest request) {
+    if (request.hasSeal()) {
+      return new EvidenceException(
+          "evidence:sealed",
+          "this signature was sealed to its requester, so its evidence proves only the approval: check it without a document, in the console or with 'countersign audit evidence'");
+    }
     return new EvidenceException(
         "evidence:unwrap",
         "this is the evidence of an unwrap request, which has no signature: check it without a"

@@ -72,11 +72,11 @@ class SigningRuleTest {
 
   @Test
   void aRestrictedKeySignsOverAnOpenPgpKeyOnlyOpenlyAndInVersion4() {
-    Octets usual = TestKeySignatures.ofType(0x20);
+    Octets usual = TestKeySignatures.ofType(0x28);
     assertThat(restricted(TestKeySignatures.NAME, usual)).isEmpty();
     assertThat(restricted("keys.gpg", TestKeySignatures.ofType(0))).isEmpty();
     assertThat(restricted("a.jar", usual)).contains(Reason.KIND);
-    for (Octets other : TestKeySignatures.inOtherVersions(0x20)) {
+    for (Octets other : TestKeySignatures.inOtherVersions(0x1f)) {
       assertThat(restricted(TestKeySignatures.NAME, other)).contains(Reason.KIND);
     }
   }

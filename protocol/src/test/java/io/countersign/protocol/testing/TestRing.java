@@ -231,6 +231,13 @@ public final class TestRing {
         unchecked, first, text, identities, agreements, cards, others, certificates);
   }
 
+  /** Returns the same ring with the shares of a key that a later record has added. */
+  public TestRing with(FurtherKey key) {
+    Map<String, Dealing> all = new HashMap<>(dealings);
+    all.put(key.record().name(), key.dealing());
+    return new TestRing(ring, first, text, identities, agreements, cards, all, certificates);
+  }
+
   public Ring ring() {
     return ring;
   }

@@ -6,11 +6,9 @@ import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.io.FileAccess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -105,16 +103,7 @@ public final class PrivateFolder {
   }
 
   private static boolean overwrite(Path file) {
-    return io(() -> {
-      try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-        DurableFiles.writeAndSync(channel, new byte[Math.toIntExact(channel.size())]);
-        Files.delete(file);
-      } catch (NoSuchFileException gone) {
-        return false;
-      }
-      DurableFiles.syncParent(file);
-      return true;
-    });
+    return io(() -> DurableFiles.erase(file));
   }
 
   private static <T> T io(Io<T> action) {

@@ -14,7 +14,7 @@ import { FILE_PURPOSES } from './subject.js';
 /**
  * @typedef {{name: string, purpose: string, alg: string, size: number, digest: string, subject?: import('./subject.js').Subject}} Document
  * @typedef {Document & {key: string, mode: string, form: string, requester: string, notBefore: number,
- *   notAfter: number, nonce: string, note?: string, loseKeys?: string}} Request the signed payload
+ *   notAfter: number, nonce: string, note?: string, loseKeys?: string, seal?: {recipient: string, without: string[]}}} Request the signed payload
  * @typedef {{id: string, text: string, request: Request, job?: Record<string, string>}} Signed
  *   `job` has a CI job's verified claims, by label
  * @typedef {Document & {content: Bytes | null}} BatchEntry
@@ -33,6 +33,7 @@ const VALIDITY = { v: Number, key: String, requester: String, notBefore: Number,
 const REQUEST = { ...DOCUMENT, ...VALIDITY, mode: String, form: String, nonce: String };
 const SUBJECT = { name: String, size: Number, sha256: String, format: String, parameters: { '*': String } };
 const OPTIONAL = { note: String, loseKeys: String, subject: SUBJECT };
+const SEAL = { recipient: String, without: [String] };
 const ENTRY = { ...DOCUMENT, content: String };
 const BATCH = { v: Number, entries: [Object] };
 const GRANT = { ...VALIDITY, purposes: [String], count: Number };
@@ -75,13 +76,16 @@ function requireName(code, name) {
   check(plain, code, "a document's name must have 1 to 255 characters, no '/' and no control characters");
 }
 
-/** Version 3 has those of its optional fields that are not empty. @param {Bytes} payload @returns {Request} */
+/** Versions 3 and 4 have those of their optional fields that are not empty, and 4 has a seal. @param {Bytes} payload @returns {Request} */
 function readRequest(payload) {
   const optional = present('request', payload, OPTIONAL);
-  const request = readVersioned('request', payload, { 1: REQUEST, 2: { ...REQUEST, note: String }, 3: { ...REQUEST, ...optional } });
+  const extended = { ...REQUEST, ...optional };
+  const request = readVersioned('request', payload, { 1: REQUEST, 2: { ...REQUEST, note: String }, 3: extended, 4: { ...extended, seal: SEAL } });
   requireRemark('request', request.note);
   const loses = request.purpose === 'admin' && /^[a-z0-9-]{1,32}(,[a-z0-9-]{1,32})*$/.test(request.loseKeys ?? '');
-  check(request.v < 3 || (request.loseKeys === undefined ? request.subject : loses), 'request', 'version 3 needs a subject, or loseKeys and the purpose admin');
+  check(request.v !== 3 || (request.loseKeys === undefined ? request.subject : loses), 'request', 'version 3 needs a subject, or loseKeys and the purpose admin');
+  const sealable = request.purpose === 'document' && request.mode === 'parallel' && request.form === 'content' && request.loseKeys === undefined;
+  check(request.v !== 4 || sealable, 'request', 'a seal needs the purpose document, mode parallel and form content');
   return request;
 }
 

@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.OwnerConsent;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.Seal;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.form.Feature;
@@ -81,6 +82,10 @@ public final class ResolvedRequest {
   }
 
   private static List<String> unwanted(SigningRequest request, Optional<Octets> content) {
+    Seal seal = request.seal();
+    if (seal != null) {
+      return seal.without();
+    }
     try {
       return UnwrapDocument.isRequested(request) && content.isPresent()
           ? UnwrapDocument.read(request, content.get()).without()
@@ -90,9 +95,14 @@ public final class ResolvedRequest {
     }
   }
 
-  /** Returns the devices that the requester of an open unwrap request has excluded. */
+  /** Returns the devices that the requester has excluded, in a seal or an open unwrap request. */
   public List<String> unwanted() {
     return unwanted;
+  }
+
+  /** Returns true if the devices encrypt their values to the requester, who combines them. */
+  public boolean hasSealedResult() {
+    return isUnwrap() || request().hasSeal();
   }
 
   /** Returns true if the request ends with sealed partial decryptions, and not with a signature. */

@@ -68,7 +68,9 @@ final class Entries {
         null,
         NamedFile.stated(request).orElse(null),
         mandate.map(one -> one.request().purpose()).orElse(null),
-        last instanceof RequestEvent.Signed made && RequestKind.of(request) != RequestKind.UNWRAP
+        last instanceof RequestEvent.Signed made
+                && RequestKind.of(request) != RequestKind.UNWRAP
+                && !request.hasSeal()
             ? made.signature().sha256().hex()
             : null,
         null);

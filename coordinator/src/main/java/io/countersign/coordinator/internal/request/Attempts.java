@@ -124,6 +124,10 @@ final class Attempts {
           "because they know a CRL or revocation that it ignores: "
               + RevocationRule.remedy(step.resolved().key().name()));
     }
+    if (step.resolved().request().hasSeal()
+        && step.stored().excluded().values().stream().anyMatch(e -> e.check().equals("request"))) {
+      reasons.add("because a device before release 0.9.0 cannot seal a signature: upgrade it");
+    }
     return "fewer than "
         + step.resolved().threshold()
         + " devices can ever sign it: "

@@ -236,7 +236,7 @@ final class DeviceReplyHandler {
   /**
    * Commits the result, unless the request lost its grounds during the attempt.
    *
-   * @param result a verified signature, or the sealed values of an unwrap request
+   * @param result a verified signature, or the values that were sealed to the requester
    */
   static void finish(TransitionBuilder step, Phase.Combining values, Octets result) {
     if (step.resolved().whyOver(step.ring()).isPresent()) {

@@ -69,10 +69,10 @@ final class ParallelRound {
     RequestEvent.Partial partial =
         new RequestEvent.Partial(device, message.y(), message.signature());
     RequestEvent.Partial before = phase.partials().get(device);
-    // A device seals a partial decryption again for each repeat, so those bytes differ.
+    // A device seals its value again for each repeat, so those bytes differ.
     if (before == null
         ? !phase.waiting().containsKey(device) && !RoutedHops.isRouted(step, device)
-        : before.y().equals(partial.y()) || step.resolved().isUnwrap()) {
+        : before.y().equals(partial.y()) || step.resolved().hasSealedResult()) {
       return;
     }
     try {
@@ -113,27 +113,31 @@ final class ParallelRound {
       return Contributions.receipt(
           header, partial.device(), SliceRound.statement(step, phase.votes(), partial));
     }
+    if (step.resolved().hasSealedResult()) {
+      if (partial.y().length() > SealedPartials.MAX_SEALED) {
+        throw new CheckFailed("partial:length", "the sealed value is too long");
+      }
+      return PartialSealing.signed(
+          header, partial.device(), commitments(phase.votes()), partial.y());
+    }
     if (KeyType.of(step.resolved().key()).needsNonces()) {
       return Contributions.frostPartial(
           header, partial.device(), commitments(phase.votes()), partial.y());
     }
-    if (!step.resolved().isUnwrap()) {
-      PublicRecord record = step.resolved().record();
-      return SignedOctets.partial(
-          record, header, PartialSignature.decode(record, partial.device(), partial.y()));
-    }
-    if (partial.y().length() > SealedPartials.MAX_SEALED) {
-      throw new CheckFailed("partial:length", "the sealed value is too long");
-    }
-    return PartialSealing.signed(header, partial.device(), partial.y());
+    PublicRecord record = step.resolved().record();
+    return SignedOctets.partial(
+        record, header, PartialSignature.decode(record, partial.device(), partial.y()));
   }
 
-  /** Returns the result of an unwrap request, which only its requester can combine. */
-  private static Octets sealed(TransitionBuilder step, List<RequestEvent.Partial> partials) {
+  /** Returns the sealed values as the result, which only the requester can combine. */
+  private static Octets sealed(TransitionBuilder step, Phase.Combining values) {
+    Map<Integer, Octets> commitments = commitments(values.votes());
     RequestEvent.AttemptPlanned plan = Attempts.plan(step.stored());
     List<SealedPartials.Part> parts =
-        partials.stream()
-            .map(one -> new SealedPartials.Part(one.device(), one.y(), one.signature()))
+        values.partials().stream()
+            .map(one ->
+                new SealedPartials.Part(
+                    one.device(), one.y(), one.signature(), commitments.get(one.device())))
             .toList();
     return new SealedPartials(plan.attempt(), plan.keyId(), plan.row(), parts).encode();
   }
@@ -145,8 +149,8 @@ final class ParallelRound {
             .toList();
     Phase.Combining values = new Phase.Combining(phase.votes(), partials, List.of());
     step.phase(values);
-    if (step.resolved().isUnwrap()) {
-      DeviceReplyHandler.finish(step, values, sealed(step, partials));
+    if (step.resolved().hasSealedResult()) {
+      DeviceReplyHandler.finish(step, values, sealed(step, values));
       return;
     }
     if (step.resolved().slice().isPresent()) {

@@ -84,6 +84,7 @@ record EarlierRequests(RingAccess access) {
             || wanted.subject() == null
             || Objects.equals(earlier.subject(), wanted.subject());
     return sameFile
+        && Objects.equals(earlier.seal(), wanted.seal())
         && asked(earlier).equals(asked(wanted))
         && Notes.resumes(wanted.note(), earlier);
   }

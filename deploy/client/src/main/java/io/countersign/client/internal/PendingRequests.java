@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Seal;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.form.Feature;
@@ -282,6 +283,19 @@ public final class PendingRequests {
 
   /** As {@link #create(Spec)}, valid from a time in seconds since 1970. */
   SignedRequest create(Spec spec, long now) {
+    return signNew(unsigned(spec, now));
+  }
+
+  /** As {@link #create(Spec)}, for a signature that only the holder of the seal's key can read. */
+  public SignedRequest create(Spec spec, Seal seal) {
+    return signNew(unsigned(spec, clock.instant().getEpochSecond()).withSeal(seal));
+  }
+
+  private SignedRequest signNew(SigningRequest request) {
+    return sign(job == null ? request : JobBinding.bound(request, job.credential()));
+  }
+
+  private SigningRequest unsigned(Spec spec, long now) {
     byte[] nonce = new byte[NONCE_BYTES];
     random.nextBytes(nonce);
     SigningRequest request =
@@ -299,16 +313,13 @@ public final class PendingRequests {
             now,
             now + spec.validity().toSeconds(),
             HexFormat.of().formatHex(nonce));
-    SigningRequest noted =
-        request
-            .withNote(spec.note())
-            .withLoseKeys(spec.loseKeys())
-            .withSubject(
-                spec.subject()
-                    .filter(
-                        any -> RequestKind.of(request).signsFiles() && takesSubjects.getAsBoolean())
-                    .orElse(null));
-    return sign(job == null ? noted : JobBinding.bound(noted, job.credential()));
+    return request
+        .withNote(spec.note())
+        .withLoseKeys(spec.loseKeys())
+        .withSubject(
+            spec.subject()
+                .filter(any -> RequestKind.of(request).signsFiles() && takesSubjects.getAsBoolean())
+                .orElse(null));
   }
 
   /** Returns a request that verifies as this requester's and, for a CI job, as its run's. */

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -49,6 +51,23 @@ public final class DurableFiles {
   public static void move(Path from, Path to) throws IOException {
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     syncParent(to);
+  }
+
+  /**
+   * Overwrites a small file with zeros, and deletes it durably. It refuses a symbolic link.
+   *
+   * @return false if the file did not exist
+   */
+  public static boolean erase(Path file) throws IOException {
+    try (FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+      writeAndSync(channel, new byte[Math.toIntExact(channel.size())]);
+      Files.delete(file);
+    } catch (NoSuchFileException gone) {
+      return false;
+    }
+    syncParent(file);
+    return true;
   }
 
   /** Writes all the content at the channel's position and syncs the file. */

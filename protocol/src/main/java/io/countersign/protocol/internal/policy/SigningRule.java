@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@code document}: any bytes, enclosed or by digest. A key without {@link
  *       KeyRecord#digestOnly} needs the content, and refuses the signing inputs of other types.
+ *       Enclosed content keeps the {@link SealRule}.
  *   <li>a typed purpose: enclosed content that parses as that type. A card may not request a CA
  *       certificate, or one for the signing key.
  *   <li>{@code admin}: for the key swa, a ring record, which the caller then checks with {@link
@@ -212,7 +213,12 @@ public final class SigningRule {
     return switch (expected) {
       case DOCUMENT ->
           checkSignable(
-              key, request, content, bytes -> checkDocument(key.record(), request, bytes));
+              key,
+              request,
+              content,
+              bytes ->
+                  checkDocument(key.record(), request, bytes)
+                      .or(() -> checkSeal(key.record(), request, bytes)));
       case TYPED ->
           checkSignable(
               key, request, content, bytes -> checkTyped(key.record(), request.purpose(), bytes));
@@ -405,6 +411,12 @@ public final class SigningRule {
                 Reason.KIND,
                 "the document is a signing input of type %s, which key %s refuses; %s"
                     .formatted(kind.purpose(), key.name(), lifting(key))));
+  }
+
+  private static Optional<Violation> checkSeal(
+      KeyRecord key, SigningRequest request, byte[] content) {
+    return SealRule.objection(key, request, Octets.of(content))
+        .flatMap(why -> violation(Reason.KIND, why));
   }
 
   private static Optional<Violation> checkTyped(KeyRecord key, String purpose, byte[] content) {

@@ -1,5 +1,6 @@
 package io.countersign.protocol.internal.unwrap;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.AttemptPlan;
@@ -8,11 +9,15 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.form.MayLack;
+import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.unlock.SealedBox;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.CombineResult;
 import io.countersign.protocol.thresholdrsa.Combiner;
+import io.countersign.protocol.thresholdrsa.Culprit;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;
+import io.countersign.protocol.thresholdrsa.FrostCombiner;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -27,11 +32,14 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The result of an unwrap request: the partial decryptions of t devices, each with its proof of
- * correctness, sealed to the request's ephemeral key. Only the requester can check or combine them.
+ * The result of an unwrap request, or of a request with a seal: the partial decryptions or partial
+ * signatures of t devices, sealed to the request's ephemeral key. Only the requester can check or
+ * combine them.
  *
  * @param keyId the sharing that the attempt used
  * @param parts ascending by device
@@ -46,15 +54,34 @@ public record SealedPartials(int attempt, Octets keyId, int row, List<Part> part
   /**
    * One device's result.
    *
-   * @param sealed a {@link SealedBox}, its one-time key first, that holds {@code y || c || z}
+   * @param sealed a {@link SealedBox}, its one-time key first, that holds {@code y || c || z} or an
+   *     Ed25519 partial signature
    * @param signature the device's identity signature over {@link PartialSealing#signed}
+   * @param commitment the nonce commitment in the device's vote; null for an RSA key
    */
-  public record Part(int device, Octets sealed, Octets signature) {}
+  @MayLack("commitment")
+  public record Part(
+      int device,
+      Octets sealed,
+      Octets signature,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Octets commitment) {
+    /** Leaves an empty commitment out, so that an RSA key's result has no such field. */
+    public Part {
+      commitment = commitment == null || commitment.length() == 0 ? null : commitment;
+    }
+  }
+
+  /** Combines the parts under a header that their devices have signed. */
+  @FunctionalInterface
+  private interface Combining {
+    Opened apply(Ring.KeySet key, PublicRecord record, SessionHeader header);
+  }
 
   /**
    * The requester's findings.
    *
-   * @param root the content of the capsule, which the caller wipes; empty if a value is wrong
+   * @param root the content of the capsule or the signature, which the caller wipes; empty if a
+   *     value is wrong
    * @param culprits the devices that signed a wrong value, at least one if there is no root
    */
   public record Opened(Optional<byte[]> root, List<String> culprits) {}
@@ -78,7 +105,7 @@ public record SealedPartials(int attempt, Octets keyId, int row, List<Part> part
   }
 
   /**
-   * Verifies, decrypts and combines the values.
+   * Verifies, decrypts and combines the values of an unwrap request.
    *
    * @param recipient the private key of the document's recipient
    * @throws EvidenceException {@code unwrap:result} if they are not what t devices of the key
@@ -86,18 +113,54 @@ public record SealedPartials(int attempt, Octets keyId, int row, List<Part> part
    */
   public Opened open(
       Ring ring, SignedRequest request, UnwrapDocument document, AgreementKey recipient) {
+    return open(
+        ring,
+        request,
+        (key, record, header) ->
+            combine(
+                key,
+                record,
+                header,
+                document.message(request.request(), record, header),
+                recipient));
+  }
+
+  /**
+   * Verifies, decrypts and combines the parts of a sealed signature.
+   *
+   * @param content the request's document
+   * @param recipient the private key of the seal's recipient
+   * @throws EvidenceException as for an unwrap request
+   */
+  public Opened open(Ring ring, SignedRequest request, Octets content, AgreementKey recipient) {
+    return open(
+        ring,
+        request,
+        (key, record, header) ->
+            switch (KeyType.of(key)) {
+              case RSA -> combine(key, record, header, record.encode(header), recipient);
+              case ED25519 -> aggregate(key, record, header, content, recipient);
+            });
+  }
+
+  private Opened open(Ring ring, SignedRequest request, Combining combining) {
     try {
       Ring.KeySet key =
           KeyEpochs.withKeyId(ring, new KeyId(keyId))
               .filter(found -> found.name().equals(request.request().key()))
               .orElseThrow(() -> new EvidenceException(CHECK, "it names unknown shares"));
       PublicRecord record = key.sharing(SigningMode.PARALLEL).orElseThrow();
-      SessionHeader header = header(ring, key, record, request);
-      return combine(
-          key, record, header, document.message(request.request(), record, header), recipient);
+      return combining.apply(key, record, header(ring, key, record, request));
     } catch (CheckFailed | IllegalArgumentException wrong) {
       throw new EvidenceException(CHECK, "it does not fit the request: " + wrong.getMessage());
     }
+  }
+
+  private Map<Integer, Octets> commitments() {
+    Map<Integer, Octets> all = new HashMap<>();
+    parts.forEach(part ->
+        all.put(part.device(), Objects.requireNonNullElse(part.commitment(), Octets.EMPTY)));
+    return all;
   }
 
   /** Derives the attempt's header, and requires that each device signed its value under it. */
@@ -114,7 +177,8 @@ public record SealedPartials(int attempt, Octets keyId, int row, List<Part> part
     for (Part part : parts) {
       String name = key.device(part.device()).name();
       byte[] signed =
-          PartialSealing.signed(header.hash(), part.device(), part.sealed()).toByteArray();
+          PartialSealing.signed(header.hash(), part.device(), commitments(), part.sealed())
+              .toByteArray();
       if (ring.party(name)
           .filter(party -> party.verify(signed, part.signature().toByteArray()))
           .isEmpty()) {
@@ -128,7 +192,7 @@ public record SealedPartials(int attempt, Octets keyId, int row, List<Part> part
       Ring.KeySet key,
       PublicRecord record,
       SessionHeader header,
-      EncodedMessage capsule,
+      EncodedMessage message,
       AgreementKey recipient) {
     List<PartialSignature> partials = new ArrayList<>();
     Map<Integer, ProofOfCorrectness> proofs = new HashMap<>();
@@ -147,16 +211,45 @@ public record SealedPartials(int attempt, Octets keyId, int row, List<Part> part
     }
     if (wrong.isEmpty()) {
       Combiner combiner = new Combiner(record, Engines.best().publicPower());
-      if (combiner.combine(header, capsule, partials) instanceof CombineResult.Combined root) {
+      if (combiner.combine(header, message, partials) instanceof CombineResult.Combined root) {
         return new Opened(Optional.of(root.signature().octets().toByteArray()), List.of());
       }
       combiner
-          .blame(header, capsule, partials, proofs)
+          .blame(header, message, partials, proofs)
           .culprits()
           .forEach(c -> wrong.add(c.device()));
     }
+    return blamed(key, wrong);
+  }
+
+  private Opened aggregate(
+      Ring.KeySet key,
+      PublicRecord record,
+      SessionHeader header,
+      Octets message,
+      AgreementKey recipient) {
+    Map<Integer, Octets> partials = new HashMap<>();
+    for (Part part : parts) {
+      partials.put(
+          part.device(),
+          unseal(part, header.hash(), recipient).map(Octets::of).orElse(Octets.EMPTY));
+    }
+    CombineResult result;
+    try {
+      result = FrostCombiner.combine(record, commitments(), partials, Optional.of(message));
+    } catch (CheckFailed unreadable) {
+      return blamed(key, List.of(unreadable.culprit().orElseThrow(() -> unreadable)));
+    }
+    return result instanceof CombineResult.Combined made
+        ? new Opened(Optional.of(made.signature().octets().toByteArray()), List.of())
+        : blamed(
+            key,
+            ((CombineResult.BadPartials) result).culprits().stream().map(Culprit::device).toList());
+  }
+
+  private static Opened blamed(Ring.KeySet key, List<Integer> wrong) {
     if (wrong.isEmpty()) {
-      throw new EvidenceException(CHECK, "all proofs hold, but the values do not open the capsule");
+      throw new EvidenceException(CHECK, "all proofs hold, but the values do not combine");
     }
     return new Opened(Optional.empty(), wrong.stream().map(i -> key.device(i).name()).toList());
   }

@@ -6,7 +6,7 @@
  *   <li>{@link DomainRoots}: the root key of a crypto service, derived or handed over.
  *   <li>{@link UnwrapDocument}: the content of a request to unwrap it.
  *   <li>{@link SealedPartials}: the devices' partial decryptions, which only the requester can
- *       read.
+ *       read. A request with a seal has its partial signatures sealed in the same way.
  * </ul>
  */
 @NullMarked

@@ -31,6 +31,7 @@ import java.math.BigInteger;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -84,13 +85,14 @@ class SealedPartialsTest {
       return signed(
           device,
           PartialSealing.seal(
-              DOCUMENT, RECORD, HEADER.hash(), value, signer.prove(HEADER, capsule)));
+              DOCUMENT.recipient(), RECORD, HEADER.hash(), value, signer.prove(HEADER, capsule)));
     }
   }
 
   private static Part signed(int device, Octets sealed) {
-    byte[] statement = PartialSealing.signed(HEADER.hash(), device, sealed).toByteArray();
-    return new Part(device, sealed, Octets.of(MADE.identity("device-" + device).sign(statement)));
+    byte[] statement = PartialSealing.signed(HEADER.hash(), device, Map.of(), sealed).toByteArray();
+    return new Part(
+        device, sealed, Octets.of(MADE.identity("device-" + device).sign(statement)), null);
   }
 
   private static SealedPartials.Opened open(Part... parts) {

@@ -8,6 +8,7 @@ import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Seal;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Slice;
 import io.countersign.protocol.internal.policy.SigningRule;
@@ -47,6 +48,7 @@ final class AttemptCheck {
    * An attempt that passed the checks, with its key and the recomputed session header.
    *
    * @param entries those of a slice, whose own header is never signed under; otherwise none
+   * @param seal that of the signed request which the device logged with its vote
    */
   record Known(
       Octets request,
@@ -55,7 +57,8 @@ final class AttemptCheck {
       PublicRecord record,
       SessionHeader header,
       boolean offsets,
-      List<Entry> entries) {
+      List<Entry> entries,
+      Optional<Seal> seal) {
     int number() {
       return attempt.plan().attempt();
     }
@@ -220,6 +223,13 @@ final class AttemptCheck {
           new Entry(id, sessions.header(key, entry, id, attempt.plan(), OptionalInt.empty())));
     }
     return new Known(
-        request, attempt, key, record, header, KeyEpochs.usesOffsets(ring, record), entries);
+        request,
+        attempt,
+        key,
+        record,
+        header,
+        KeyEpochs.usesOffsets(ring, record),
+        entries,
+        Optional.ofNullable(asked.seal()));
   }
 }

@@ -29,7 +29,7 @@ public sealed interface Job {
   default Id id() {
     Kind kind =
         switch (this) {
-          case Partial _, SlicePartials _, FrostPartial _, Decrypt _ -> Kind.PARTIAL;
+          case Partial _, SlicePartials _, FrostPartial _, Decrypt _, Sealed _ -> Kind.PARTIAL;
           case NextHop _ -> Kind.HOP;
           case Proof _, HopProof _ -> Kind.PROOF;
         };
@@ -67,6 +67,20 @@ public sealed interface Job {
       KeyId keyId,
       SessionHeader header,
       Map<Integer, Octets> commitments)
+      implements Job {}
+
+  /**
+   * Computes a partial signature of either type of key, seals it to the requester and signs that.
+   *
+   * @param commitments the signers' nonce commitments, which are empty for an RSA key
+   */
+  record Sealed(
+      Octets request,
+      int attempt,
+      KeyId keyId,
+      SessionHeader header,
+      Map<Integer, Octets> commitments,
+      Octets recipient)
       implements Job {}
 
   /** Computes a partial decryption with its proof, seals them to the requester and signs that. */
@@ -108,7 +122,7 @@ public sealed interface Job {
   /**
    * A partial signature.
    *
-   * @param y its value, as long as the modulus; or a sealed partial decryption
+   * @param y its value, as long as the modulus; or a sealed value
    */
   record PartialMade(Octets y, Octets signature) implements Outcome {}
 

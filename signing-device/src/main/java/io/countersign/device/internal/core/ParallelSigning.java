@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.Contributions;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.unwrap.UnwrapDocument;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SessionHeader;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol;
@@ -16,6 +17,7 @@ import io.countersign.protocol.wire.DeviceProtocol.Prove;
 import io.countersign.protocol.wire.DeviceProtocol.SignPartially;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -36,13 +38,25 @@ final class ParallelSigning {
 
   /**
    * Releases the partial signature if all t votes are valid. A repeat gets the same bytes: RSA
-   * computes them again, and FROST never does.
+   * computes them again, and FROST never does. If the request has a seal, the partial signature
+   * leaves only under it.
    */
   Step release(Step step, String from, SignPartially sign, Instant now) {
     Known known =
         attempts.require(
             step.state(), sign.request(), sign.attempt(), sign.header(), SigningMode.PARALLEL, now);
     votes.check(known.key(), known.attempt(), sign.votes(), Math.max(1, known.entries().size()));
+    if (known.seal().isPresent()) {
+      Job sealed =
+          new Job.Sealed(
+              known.request(),
+              known.number(),
+              known.record().keyId(),
+              known.header(),
+              commitments(sign),
+              known.seal().get().recipient());
+      return release(step, from, sign, known, sealed);
+    }
     Job job =
         switch (KeyType.of(known.key())) {
           case RSA ->
@@ -66,13 +80,16 @@ final class ParallelSigning {
                   known.number(),
                   known.record().keyId(),
                   known.header(),
-                  sign.votes().stream()
-                      .collect(
-                          Collectors.toUnmodifiableMap(
-                              DeviceProtocol.Vote::device,
-                              vote -> Contributions.commitment(vote.signature()))));
+                  commitments(sign));
         };
     return release(step, from, sign, known, job);
+  }
+
+  private static Map<Integer, Octets> commitments(SignPartially sign) {
+    return sign.votes().stream()
+        .collect(
+            Collectors.toUnmodifiableMap(
+                DeviceProtocol.Vote::device, vote -> Contributions.commitment(vote.signature())));
   }
 
   /** Releases the sealed partial decryption of the capsule that the device voted for. */
@@ -126,6 +143,10 @@ final class ParallelSigning {
             prove.header(),
             SigningMode.PARALLEL,
             now);
+    if (known.seal().isPresent()) {
+      throw new RefusalException(
+          Code.BAD_REQUEST, "prove:released", "the proof of a sealed part is only in that part");
+    }
     if (!known.attempt().released() || entry >= Math.max(1, known.entries().size())) {
       throw new RefusalException(
           Code.BAD_REQUEST, "prove:released", "this device released nothing in the attempt");

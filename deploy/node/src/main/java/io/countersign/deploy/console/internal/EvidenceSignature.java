@@ -31,7 +31,7 @@ import java.util.Optional;
  */
 record EvidenceSignature(String extension, Octets content, boolean whole) {
   /**
-   * Returns the file to download; empty for a key that unwraps.
+   * Returns the file to download; empty if the evidence holds no signature.
    *
    * @param ring as it was at the time of signing
    * @param findings of verified evidence
@@ -41,7 +41,7 @@ record EvidenceSignature(String extension, Octets content, boolean whole) {
       throws IOException, InterruptedException {
     SigningRequest request = findings.request();
     Ring.KeySet key = ring.key(request.key()).orElseThrow();
-    if (key.record().unwraps()) {
+    if (!findings.hasSignature()) {
       return Optional.empty();
     }
     Octets value = findings.signature().octets();

@@ -47,7 +47,8 @@ public final class JobBinding {
         nonce,
         r.note(),
         r.loseKeys(),
-        r.subject());
+        r.subject(),
+        r.seal());
   }
 
   public static SignedRequest sign(SigningRequest request, JobCredential job, Jws.Signer key) {

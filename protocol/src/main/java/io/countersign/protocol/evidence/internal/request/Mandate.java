@@ -209,6 +209,10 @@ public final class Mandate {
     SigningRequest asked = parent.request();
     String kind = asked.purpose();
     check(
+        !use.hasSeal(),
+        "mandate:purpose",
+        "no " + kind + " covers a sealed request: ask for it alone");
+    check(
         use.requester().equals(asked.requester()) && use.key().equals(asked.key()),
         "mandate:foreign",
         "the " + kind + " is for requester " + asked.requester() + " and key " + asked.key());

@@ -139,7 +139,12 @@ public record SignatureLookup(SignedRequests requests, DeviceAccount.Source devi
     for (HistoryEntry entry : entries) {
       try {
         SignedRequests.Proof proof = requests.prove(entry.id());
-        if (proof.signature().equals(value)
+        if (!proof.report().findings().hasSignature()) {
+          found.add(new Origin.Request(entry, Optional.empty()));
+          notes.add(
+              "request %s was approved for these bytes, and its signature was sealed to its requester, so it cannot be compared"
+                  .formatted(entry.id()));
+        } else if (proof.signature().equals(value)
             && proof.report().findings().request().key().equals(key.name())) {
           found.add(new Origin.Request(entry, Optional.of(proof.report())));
         }

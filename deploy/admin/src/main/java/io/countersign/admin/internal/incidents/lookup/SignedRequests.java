@@ -42,7 +42,7 @@ public record SignedRequests(
   /** Evidence that was verified against the pinned ring, for the digest in its request. */
   public record Proof(EvidenceFile file, EvidenceReport report) {
     public Octets signature() {
-      return report.findings().signature().octets();
+      return EvidenceFiles.checked(() -> report.findings().signature().octets());
     }
   }
 

@@ -15,7 +15,6 @@ import io.countersign.client.internal.openpgp.OpenPgpCertificate;
 import io.countersign.client.internal.openpgp.OutsideBackSignature;
 import io.countersign.client.internal.openpgp.OutsideSubkey;
 import io.countersign.client.internal.openpgp.Postdating;
-import io.countersign.client.internal.openpgp.RpmKeyFile;
 import io.countersign.client.internal.openpgp.Sha1Signatures;
 import io.countersign.client.internal.openpgp.ThirdPartyCertification;
 import io.countersign.deploy.review.internal.SafeText;
@@ -175,16 +174,15 @@ public final class KeyUpkeep {
    */
   public Reply revoke(Optional<String> subkey, CertificateEdits.Cause cause)
       throws IOException, InterruptedException {
-    OpenPgpCertificate.Key key = part(subkey);
-    if (key.isPrimary() && cause != CertificateEdits.Cause.COMPROMISED) {
-      say(
-          "warning: sq ignores this revocation once the key is extended. For one to keep in reserve, leave out --reason");
+    if (subkey.isEmpty()) {
+      return new RevocationCertificate(requests, primary, certificate, target).make(cause);
     }
+    OpenPgpCertificate.Key key = part(subkey);
     return run(
         "revoke " + key.fingerprint() + " " + cause,
         Map.of(),
         edits -> edits.revoke(key, cause),
-        key.isPrimary() ? this::keepRevoked : this::publish);
+        this::publish);
   }
 
   public Reply revokeUserId(String text) throws IOException, InterruptedException {
@@ -407,13 +405,5 @@ public final class KeyUpkeep {
 
   private void say(String text) {
     session.listener().progress(text);
-  }
-
-  private void keepRevoked(OpenPgpCertificate revoked) throws IOException, InterruptedException {
-    target.writePrivately(CertificateFiles.armored(revoked));
-    say(
-        "keep %s private. To revoke the key, publish that file and run 'countersign key openpgp set %s %s'"
-            .formatted(target, primary, target));
-    say(new RpmKeyFile(revoked).advice(primary));
   }
 }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
     name = "revoke",
     description = {
       "Revoke a subkey, a user ID or the whole key.",
-      "Without --subkey or --user-id, the output is the revoked key. Keep it private until you need it.",
+      "Without --subkey or --user-id, the output is the revoked key. Keep it private until you need it: the ring has no copy.",
       UpkeepOptions.WAITING,
       "Example: countersign key openpgp revoke release.asc --subkey nightly --reason superseded -o new.asc"
     },

@@ -91,7 +91,7 @@ public final class KeySignatureReview {
       return Optional.of(
           isThirdParty(ring, request.key(), said.get())
               ? describeThirdParty(request.key(), said.get(), page)
-              : describe(ring, request.key(), said.get(), page));
+              : describe(ring, request, said.get(), page));
     }
     unshown(request).forEach(page::warn);
     return hashed.flatMap(KeySignatures::over).map(form -> unreadable(form, page));
@@ -160,7 +160,7 @@ public final class KeySignatureReview {
     return end.map(time -> "until " + time).orElse("without expiry");
   }
 
-  private static Review describe(Ring ring, String signer, KeyStatement said, Page page) {
+  private static Review describe(Ring ring, SigningRequest request, KeyStatement said, Page page) {
     page.headline(KIND, sentence(said));
     page.field("primary key", described(ring, said.primary()));
     if (!said.target().equals(said.primary())) {
@@ -180,7 +180,7 @@ public final class KeySignatureReview {
               "Compare the primary key's fingerprint with the one that your project publishes.");
     }
     page.field("dated", said.time());
-    warn(ring, signer, said, page);
+    warn(ring, request, said, page);
     return page.finish(
         "signing-input", "an OpenPGP signature that " + effect(said.act()), List.of());
   }
@@ -223,9 +223,9 @@ public final class KeySignatureReview {
         .orElse("do anything");
   }
 
-  private static void warn(Ring ring, String signer, KeyStatement said, Page page) {
+  private static void warn(Ring ring, SigningRequest request, KeyStatement said, Page page) {
     KeyStatement.Key own = said.act() == Act.ACCEPT_PRIMARY ? said.target() : said.primary();
-    if (!namesOf(ring, own).contains(signer)) {
+    if (!namesOf(ring, own).contains(request.key())) {
       page.warn("it certifies a key other than the one that signs");
     }
     if (said.act() == Act.BIND && namesOf(ring, said.target()).isEmpty()) {
@@ -233,7 +233,9 @@ public final class KeySignatureReview {
     }
     if (said.act() == Act.REVOKE) {
       page.warn(
-          "whoever gets this signature can publish it and end the key: the requester, the coordinator, and any reader of the evidence");
+          request.hasSeal()
+              ? "the requester can publish this signature at any time, and so end the key. It is sealed, so nobody else gets it"
+              : "whoever gets this signature can publish it and end the key: the requester, the coordinator, and any reader of the evidence");
     }
     said.ends().ifPresent(end -> page.warn("the signature itself expires at " + end));
     if (!said.unusual().isEmpty()) {

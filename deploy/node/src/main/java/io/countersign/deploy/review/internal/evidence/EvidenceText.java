@@ -56,6 +56,12 @@ public final class EvidenceText {
     for (Findings.Device device : found.devices()) {
       lines.add(verb + line(device.name(), report.approversOf(device)));
     }
+    if (found.request().hasSeal()) {
+      lines.add(
+          "the devices sealed their parts to "
+              + requester
+              + ": this proves the approval, and does not hold the signature");
+    }
     lines.addAll(seen(report));
     lines.addAll(comments(report));
     report
