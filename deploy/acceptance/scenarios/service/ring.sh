@@ -46,6 +46,8 @@ keep_public_key
 signs_as_openssl main own.key plain
 says 3 '' cs sign "$(document)" --mode serial
 says 1 'new ring only' cs up --import-key own.enc
+says 1 'key openpgp set main' cs key public main --as openpgp --user-id Imported
+must cs key public main --as openpgp --user-id Imported --never-published -o imported.asc --wait "$limit"
 
 printf 'cert-type = P12\ncert = "%s"\npass = "%s"\n' "$ring/client/keys/tls.p12" "$(cat "$ring/client/keys/tls.passphrase")" >"$work/operator.conf"
 cp "$ring/policy.conf" "$work/policy.conf"

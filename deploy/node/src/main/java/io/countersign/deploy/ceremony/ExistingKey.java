@@ -113,16 +113,30 @@ public final class ExistingKey {
   public static void require(Plan plan, Consumer<String> say)
       throws IOException, InterruptedException {
     for (PlanKey key : plan.keys()) {
-      if (key.existed()) {
-        View seen = look(key.existing());
-        require(key, seen, say);
-        if (seen.openPgp()) {
-          say.accept(
-              "to keep that fingerprint, an administrator runs this once the ring has the key: countersign key openpgp set %s PUBLISHED-KEY"
-                  .formatted(key.name()));
-        }
+      if (key.existed() && inspect(key, say).isPresent()) {
+        say.accept(
+            "to keep that fingerprint, an administrator runs this once the ring has the key: countersign key openpgp set %s PUBLISHED-KEY"
+                .formatted(key.name()));
       }
     }
+  }
+
+  /**
+   * Checks one imported key, and returns its identity if it is an OpenPGP key.
+   *
+   * @throws IllegalArgumentException if it cannot be imported or does not match the plan
+   */
+  public static Optional<OpenPgpIdentity> inspect(PlanKey key, Consumer<String> say)
+      throws IOException, InterruptedException {
+    View seen = look(key.existing());
+    require(key, seen, say);
+    return seen.identity().stream().findFirst();
+  }
+
+  /** Returns true if this machine has the key's file, and that of its passphrase if it has one. */
+  public static boolean isHere(PlanKey.Existing existing) {
+    return files(existing).stream()
+        .allMatch(file -> Files.isRegularFile(file) && Files.isReadable(file));
   }
 
   private static void require(PlanKey key, View seen, Consumer<String> say) {
@@ -150,9 +164,7 @@ public final class ExistingKey {
       throws IOException, InterruptedException {
     List<OpenPgpIdentity> identities = new ArrayList<>();
     for (PlanKey key : keys) {
-      if (key.existed()
-          && files(key.existing()).stream()
-              .allMatch(file -> Files.isRegularFile(file) && Files.isReadable(file))) {
+      if (key.existed() && isHere(key.existing())) {
         View seen = look(key.existing());
         if (seen.openPgp()) {
           require(key, seen, say);

@@ -58,6 +58,7 @@ public final class RingFileReader {
   private final List<Plan.Seat> seats = new ArrayList<>();
   private final List<Plan.Agent> agents = new ArrayList<>();
   private final List<String> devices = new ArrayList<>();
+  private final Map<String, Path> published = new LinkedHashMap<>();
 
   private RingFileReader() {}
 
@@ -70,6 +71,27 @@ public final class RingFileReader {
    */
   public static Plan read(Path file, String nonce, Instant issued) {
     return new RingFileReader().plan(file, nonce, issued);
+  }
+
+  /**
+   * Returns the {@code published} file of each imported key that names one, by the key's name. A
+   * plan lacks them, because only the machine that has the ring file reads them.
+   */
+  public static Map<String, Path> published(Path file, Plan plan) {
+    RingFileReader reader = new RingFileReader();
+    var _ = reader.plan(file, plan.nonce(), Instant.ofEpochSecond(plan.issued()));
+    return reader.published;
+  }
+
+  private void readPublished(HoconFields key) {
+    if (key.has("published")) {
+      published.put(key.text("name"), key.path("published"));
+      if (!key.has("import")) {
+        problems.add(
+            "key %s: published names the public file of an imported key: add import, or remove it"
+                .formatted(key.text("name")));
+      }
+    }
   }
 
   private Plan plan(Path file, String nonce, Instant issued) {
@@ -105,6 +127,7 @@ public final class RingFileReader {
       AccessFields.refuseIn(fields, keyList, problems);
     }
     PlanGuard guard = guard(fields);
+    keyList.forEach(this::readPublished);
     KeyFields keyFields = new KeyFields(version, devices, problems);
     List<PlanKey> keys = keyList.stream().map(keyFields::read).toList();
     List<Plan.Manufacturer> makers =

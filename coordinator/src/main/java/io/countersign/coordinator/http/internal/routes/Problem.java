@@ -119,6 +119,14 @@ final class Problem extends RuntimeException {
     return new Problem(404, "Not found", "not-found", NOT_YET, detail, null, List.of());
   }
 
+  /**
+   * The answer for a key whose OpenPGP certificate is to come from its master key. It is not
+   * logged.
+   */
+  static Problem offered(String detail) {
+    return new Problem(404, "Not found", "offered", NOT_YET, detail, null, List.of());
+  }
+
   static Problem methodNotAllowed(String detail, List<String> allowed) {
     String code = "method-not-allowed";
     String allow = String.join(", ", allowed);

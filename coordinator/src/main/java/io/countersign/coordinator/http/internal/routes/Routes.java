@@ -343,6 +343,13 @@ final class Routes {
                     bodies
                         .read(request, OpenPgpRoutes.Upload.class)
                         .thenCompose(body -> openPgp.store(key(name), requester, body)))),
+        path(
+            "openpgp-offer",
+            () ->
+                onPost(() ->
+                    bodies
+                        .read(request, OpenPgpRoutes.Offer.class)
+                        .thenCompose(body -> openPgp.offer(key(name), requester, body)))),
         path("public.pem", () -> onGetNow(() -> pem(key(name)))),
         authority.routes(request, requester, () -> key(name)));
   }

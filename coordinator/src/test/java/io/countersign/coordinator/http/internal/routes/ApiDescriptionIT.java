@@ -203,6 +203,11 @@ class ApiDescriptionIT {
         () ->
             api.send(
                 "/v1/keys/main/openpgp", "{\"certificate\": \"AAAA\", \"replace\": false}", ""));
+    calls.put(
+        "offerOpenPgp",
+        () ->
+            api.send(
+                "/v1/keys/main/openpgp-offer", "{\"primary\": \"" + "A".repeat(40) + "\"}", ""));
     calls.put("showOpenPgp", () -> api.send("/v1/keys/main/openpgp", "", ""));
     calls.put("openPgpKeys", () -> api.send("/v1/openpgp", "", ""));
     calls.put("showChain", () -> api.send("/v1/keys/main/chain", "", ""));

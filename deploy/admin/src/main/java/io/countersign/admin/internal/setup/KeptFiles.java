@@ -55,7 +55,8 @@ record KeptFiles(ProjectFiles files) {
       if (!files.has(name) || ring.key(key.getValue()).orElseThrow().record().imported()) {
         continue;
       }
-      if (key.getKey() == FormatGroup.OPENPGP && !hasUserId(name, setup.publisher())) {
+      if (key.getKey() == FormatGroup.OPENPGP
+          && !hasUserId(name, ring.key(key.getValue()).orElseThrow(), setup.publisher())) {
         lines.add(
             "%s lacks the user ID '%s', because the key was certified before: see 'countersign key openpgp add-user-id --help'"
                 .formatted(files.path(name), setup.publisher()));
@@ -78,11 +79,14 @@ record KeptFiles(ProjectFiles files) {
     return new String(TextFile.bytes(files.path(name), MAX_BYTES), StandardCharsets.UTF_8);
   }
 
-  private boolean hasUserId(String name, String wanted) throws IOException {
+  /** Returns true also for a subkey, whose user IDs are those of its master key. */
+  private boolean hasUserId(String name, Ring.KeySet key, String wanted) throws IOException {
     try {
       return OpenPgpCertificate.readAll(TextFile.bytes(files.path(name), MAX_BYTES)).stream()
-          .flatMap(certificate -> certificate.userIds().stream())
-          .anyMatch(id -> id.text().equals(wanted));
+          .anyMatch(one ->
+              one.userIds().stream().anyMatch(id -> id.text().equals(wanted))
+                  || one.find(key.verificationKey()).stream()
+                      .anyMatch(place -> !place.isPrimary()));
     } catch (IllegalArgumentException noCertificate) {
       return false;
     }

@@ -8,6 +8,8 @@ import io.countersign.admin.internal.session.RequestOutcomes;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.signing.JobSigning;
 import io.countersign.admin.internal.signing.OpenPgpExport;
+import io.countersign.admin.internal.signing.openpgp.KeyRequests;
+import io.countersign.admin.internal.signing.openpgp.SubkeyOffer;
 import io.countersign.client.Outcome;
 import io.countersign.client.RequestStatus;
 import io.countersign.client.SigningOptions;
@@ -22,6 +24,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +35,7 @@ import javax.naming.ldap.Rdn;
 /**
  * Obtains, during the set-up, the public files that a ring key must sign itself, and that people
  * must therefore approve: its OpenPGP certificate, or its PKCS#10 certificate request. An imported
- * key keeps the file that was published for it.
+ * key keeps the file that was published for it, and a key that is to be a subkey signs its offer.
  */
 record KeyFiles(RingFolder folder, ProjectFiles files, Listener listener) {
 
@@ -50,6 +53,10 @@ record KeyFiles(RingFolder folder, ProjectFiles files, Listener listener) {
         FormatGroup group = entry.getKey();
         Ring.KeySet key = session.key(entry.getValue());
         String name = ProjectFiles.publicFile(group, key.name());
+        if (group == FormatGroup.OPENPGP && isUnbound(session, key.name())) {
+          writeOffer(session, key.name(), end.remaining()).ifPresent(asked::add);
+          continue;
+        }
         boolean hasCertificate =
             (group == FormatGroup.OPENPGP && files.has(name))
                 || (group == FormatGroup.CMS && files.has(ProjectFiles.certificate(key.name())));
@@ -70,6 +77,30 @@ record KeyFiles(RingFolder folder, ProjectFiles files, Listener listener) {
       }
     }
     return asked;
+  }
+
+  /** Returns true if the key is to be a subkey, and its master key has not bound it yet. */
+  private boolean isUnbound(Session session, String key) throws IOException, InterruptedException {
+    Optional<Octets> known = new KeyCertificates(session.access()).get(key);
+    if (files.setup().master().isEmpty()) {
+      return known.isEmpty() && SubkeyOffer.awaited(session, key).isPresent();
+    }
+    return known.isEmpty()
+        || KeyCertificates.placeOf(session.access().key(key), known.get()).isPrimary();
+  }
+
+  /** Returns the request for the key's offer to the master key, unless the offer is made. */
+  private Optional<SetupRun.Asked> writeOffer(Session session, String key, Duration wait)
+      throws IOException, InterruptedException {
+    Optional<Path> master = files.setup().master();
+    if (master.isEmpty()) {
+      return Optional.empty();
+    }
+    OutputFile target = files.output(ProjectFiles.offer(key));
+    SubkeyOffer offer = new SubkeyOffer(master.get(), target, listener::progress);
+    Optional<Reply> reply = offer.ofRingKey(new KeyRequests(session, OPTIONS, wait), key);
+    reply.ifPresent(one -> listener.progress(RequestOutcomes.sentence(one, target.toString())));
+    return reply.map(one -> new SetupRun.Asked(one.id(), one.outcome()));
   }
 
   /**
@@ -111,8 +142,9 @@ record KeyFiles(RingFolder folder, ProjectFiles files, Listener listener) {
       target.write(Octets.of(KeyCertificates.armored(known.get())));
       return Optional.empty();
     }
+    // An imported OpenPGP key has its certificate by now: from its file, or from setup.published.
     Reply reply =
-        new OpenPgpExport(session, key, files.setup().publisher())
+        new OpenPgpExport(session, key, files.setup().publisher(), /* neverPublished= */ true)
             .run(OPTIONS, wait, target, armored -> target.write(Octets.of(armored)));
     listener.progress(RequestOutcomes.sentence(reply, target.toString()));
     return Optional.of(new SetupRun.Asked(reply.id(), reply.outcome()));

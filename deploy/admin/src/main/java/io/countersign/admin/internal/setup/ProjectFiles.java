@@ -4,6 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.PublicKeyFile;
+import io.countersign.admin.internal.signing.openpgp.KeyDirectory;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
@@ -30,14 +31,21 @@ import java.util.stream.Collectors;
  * replaced, so a repeated set-up keeps the team's edits.
  */
 public record ProjectFiles(Path directory, SetupBlock setup) {
-  static final String CONNECTION = "ring.connection";
-  static final String LIST = "signing.conf";
+  static final String CONNECTION = KeyDirectory.CONNECTION;
+  static final String LIST = KeyDirectory.LIST;
   static final String INDEXES = "indexes.conf";
-  private static final String KEYS = "keys";
+  private static final String KEYS = KeyDirectory.KEYS;
   private static final Pattern AUDIENCE = Pattern.compile("countersign:[0-9a-f]{64}");
 
   static String certificate(String key) {
     return KEYS + "/" + key + ".pem";
+  }
+
+  /**
+   * Returns the path of a key's offer to the master key. It is not published, so it is not in keys.
+   */
+  static String offer(String key) {
+    return key + "-offer.asc";
   }
 
   /** Returns the path of a key's public file in the form that its verifiers read. */
@@ -70,6 +78,8 @@ public record ProjectFiles(Path directory, SetupBlock setup) {
       names.add(publicFile(group, key));
       if (group == FormatGroup.CMS) {
         names.add(certificate(key));
+      } else if (group == FormatGroup.OPENPGP) {
+        names.add(offer(key));
       }
     }
     // GitLab's pipeline names the ring, as its tokens' audience.

@@ -5,10 +5,9 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
-import io.countersign.deploy.ceremony.internal.KeyCheck;
-import io.countersign.deploy.config.internal.SetupBlock;
+import io.countersign.deploy.ceremony.ExistingKey;
 import io.countersign.deploy.config.internal.TextFile;
-import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -45,7 +44,7 @@ public record PublishedKey(Path file, Octets content) {
     return new PublishedKey(file, Octets.of(content));
   }
 
-  boolean isOpenPgp() {
+  public boolean isOpenPgp() {
     return PublicKeyFile.isOpenPgp(content.toByteArray());
   }
 
@@ -63,7 +62,7 @@ public record PublishedKey(Path file, Octets content) {
   }
 
   /** Returns true if the file has this key. In an OpenPGP certificate, a subkey counts too. */
-  boolean holds(PublicKey key) {
+  public boolean holds(PublicKey key) {
     return isOpenPgp()
         ? OpenPgpCertificate.readAll(content.toByteArray()).stream()
             .anyMatch(certificate -> !certificate.find(key).isEmpty())
@@ -72,20 +71,21 @@ public record PublishedKey(Path file, Octets content) {
   }
 
   /**
-   * Returns the check that stops a ceremony if a release key that it imports is not in the file.
+   * Checks that a private key on this machine opens with its passphrase, and that an OpenPGP key is
+   * the published one.
    */
-  public KeyCheck check(Plan plan, SetupBlock setup) {
-    List<String> imported =
-        setup.groups().stream()
-            .flatMap(group -> SetupBlock.keyOf(group, plan.access().policy()).stream())
-            .filter(name -> plan.key(name).existed())
-            .toList();
-    return (name, key) ->
-        !imported.contains(name) || holds(key)
-            ? Optional.empty()
-            : Optional.of(
-                "the imported key %s is not the one in %s: correct its import or setup.published in the ring file"
-                    .formatted(name, file.getFileName()));
+  public void requireSecret(PlanKey.Existing secret) throws IOException, InterruptedException {
+    var _ =
+        ExistingKey.main(
+            secret,
+            found -> {
+              if (!holds(found.key())) {
+                throw new AdminException(
+                    Reason.LOCAL,
+                    "%s has the secret of key %s, which is not in %s: give the files of one key"
+                        .formatted(secret.file(), found.fingerprint(), file));
+              }
+            });
   }
 
   /** Returns the keys in the file that sign. */

@@ -2,6 +2,9 @@ package io.countersign.admin.internal.setup;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.signing.openpgp.SubkeyOffer;
+import io.countersign.client.internal.openpgp.OpenPgpCertificate;
+import io.countersign.client.internal.openpgp.Postdating;
 import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
 import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.deploy.config.internal.SetupBlock;
@@ -16,6 +19,8 @@ import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.evidence.internal.request.FirstCertification;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -29,6 +34,7 @@ public record SetupReview(Plan plan, SetupBlock setup) {
   /** Refuses what would otherwise fail only after the ceremony. */
   public void check() throws IOException {
     requirePublisher(setup);
+    requireMaster(setup);
     for (FormatGroup group : setup.groups()) {
       if (group == FormatGroup.OPENPGP && key(group).existed() && setup.published().isEmpty()) {
         throw new AdminException(
@@ -51,6 +57,31 @@ public record SetupReview(Plan plan, SetupBlock setup) {
     }
   }
 
+  /** Refuses a master key that could not bind the ring's OpenPGP key. */
+  public static void requireMaster(SetupBlock setup) throws IOException {
+    if (setup.master().isEmpty()) {
+      return;
+    }
+    if (!setup.groups().contains(FormatGroup.OPENPGP)) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "a master key binds the ring's OpenPGP key: add openpgp, apt or rpm to the formats");
+    }
+    if (setup.published().isPresent() && setup.groups().get(0) == FormatGroup.OPENPGP) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "an imported OpenPGP key keeps its published certificate: leave out the master key, or the import");
+    }
+    Path file = setup.master().get();
+    OpenPgpCertificate.Key master = SubkeyOffer.master(file);
+    if (Postdating.isFuture(master.created(), Instant.now())) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "the key in %s is dated %s, and a subkey must be younger: set this machine's clock, or wait until then"
+              .formatted(file, master.created()));
+    }
+  }
+
   /** Returns the publisher's name without its mail address. */
   static String commonName(SetupBlock setup) {
     return setup.publisher().replaceFirst("<[^<>]*>\\s*$", "").strip();
@@ -65,12 +96,19 @@ public record SetupReview(Plan plan, SetupBlock setup) {
     return plan.keys().stream().filter(key -> key.name().equals(name)).findFirst().orElseThrow();
   }
 
-  public List<String> lines() {
+  public List<String> lines() throws IOException {
     List<String> lines = new ArrayList<>(List.of("KEYS"));
     for (PlanKey key : plan.keys()) {
       lines.add(
           "  %s: %s, %s; %s"
               .formatted(key.name(), KeyType.describe(key.bits()), use(key), origin(key)));
+    }
+    if (setup.master().isPresent()) {
+      lines.add(
+          "  %s is to be a subkey of master key %s: compare that fingerprint. It signs only after that key's next meeting"
+              .formatted(
+                  key(FormatGroup.OPENPGP).name(),
+                  SubkeyOffer.master(setup.master().get()).fingerprint()));
     }
     lines.addAll(backups());
     lines.addAll(locks());

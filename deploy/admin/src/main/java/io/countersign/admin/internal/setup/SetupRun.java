@@ -10,6 +10,7 @@ import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.hosts.ring.Readiness;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.signing.openpgp.SubkeyOffer;
 import io.countersign.client.Outcome;
 import io.countersign.client.internal.Deadline;
 import io.countersign.coordinator.StatusView;
@@ -254,6 +255,11 @@ public record SetupRun(
               .formatted(String.join(", ", withoutBackup)));
     } else if (!isLocal && FirstRecord.nodesWithoutBackup(session.ring()).isEmpty()) {
       listener.progress("every node's backup is in its store");
+    }
+    String packages = keys.get(FormatGroup.OPENPGP);
+    if (packages != null) {
+      steps.addAll(
+          SubkeyOffer.leftToDo(session, packages, files.path(ProjectFiles.offer(packages))));
     }
     steps.addAll(files.leftToDo(current, keys));
     if (!trying.isEmpty()) {

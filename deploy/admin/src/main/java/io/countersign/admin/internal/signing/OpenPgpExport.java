@@ -32,7 +32,11 @@ public final class OpenPgpExport {
   private final KeyCertification certification;
   private final boolean isFirst;
 
-  public OpenPgpExport(Session session, Ring.KeySet key, String userId)
+  /**
+   * @param neverPublished true if an imported key has never been an OpenPGP key, so that it has no
+   *     fingerprint to keep
+   */
+  public OpenPgpExport(Session session, Ring.KeySet key, String userId, boolean neverPublished)
       throws IOException, InterruptedException {
     if (key.deleted()) {
       throw new AdminException(
@@ -45,6 +49,9 @@ public final class OpenPgpExport {
         key.record().imported()
             ? certificates.get(key.name())
             : certificates.ifAvailable(key.name());
+    if (key.record().imported() && known.isEmpty() && !neverPublished) {
+      throw KeyCertificates.lacksCertificate(key.name());
+    }
     if (known.filter(OpenPgpExport::saysMore).isPresent()) {
       throw new AdminException(
           Reason.LOCAL,

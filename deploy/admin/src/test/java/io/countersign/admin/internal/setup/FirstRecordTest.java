@@ -38,7 +38,13 @@ class FirstRecordTest {
 
   private static SetupBlock setup(List<String> custodians, Optional<SetupBlock.Ci> ci) {
     return new SetupBlock(
-        List.of("rpm"), "Example", custodians, RecommendedRing.REFRESH, Optional.empty(), ci);
+        List.of("rpm"),
+        "Example",
+        custodians,
+        RecommendedRing.REFRESH,
+        Optional.empty(),
+        Optional.empty(),
+        ci);
   }
 
   @Test
@@ -103,6 +109,7 @@ class FirstRecordTest {
                 "Example",
                 List.of("cy", "bo"),
                 month,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty()),
             earlier);

@@ -54,6 +54,7 @@ class ProjectFilesTest {
             List.of(),
             RecommendedRing.REFRESH,
             Optional.empty(),
+            Optional.empty(),
             Optional.of(ci)));
   }
 

@@ -76,7 +76,7 @@ public final class FormatSigner {
   private Optional<String> check() throws IOException, InterruptedException {
     Instant now = clock.instant();
     if (KeyCertificates.isOpenPgp(format.name())) {
-      Optional<Octets> certificate = new KeyCertificates(access).get(key.name());
+      Optional<Octets> certificate = new KeyCertificates(access).forUse(key.name());
       KeyCertificates.requireInForce(key, certificate, now);
       return certificate.flatMap(file -> KeyCertificates.warning(key, file));
     }

@@ -72,7 +72,7 @@ public record Adoption(OpenPgpCertificate certificate, SigningKey subkey) {
     }
     if (bound().isPresent()) {
       throw new FormatException(
-          "key %s is bound in this file already: finish with --output FILE"
+          "key %s is bound in this file already: finish without --expires"
               .formatted(subkey.name()));
     }
     return AdoptionScript.of(certificate.primary().fingerprint(), subkey, expires);

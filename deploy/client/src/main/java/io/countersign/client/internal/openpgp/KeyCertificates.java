@@ -33,7 +33,12 @@ import java.util.stream.Stream;
 public record KeyCertificates(RingAccess access) {
   private static final int NOT_FOUND = 404;
 
+  /** The code of the coordinator's answer for a key that has only an offer. */
+  public static final String OFFERED = "offered";
+
   private record Body(Octets certificate) {}
+
+  private record Fetched(Optional<Octets> certificate, boolean isOffered) {}
 
   /**
    * Returns a key for signing in a format. For OpenPGP formats, it has its OpenPGP creation time.
@@ -60,9 +65,7 @@ public record KeyCertificates(RingAccess access) {
       return listed;
     }
     if (certificate.isEmpty()) {
-      throw new FormatException(
-          "key %s was imported, and the ring lacks its OpenPGP certificate: give the published key to 'countersign key openpgp set %<s CERT'. If there never was one, make it with 'countersign key public %<s --as openpgp --user-id NAME'"
-              .formatted(key.name()));
+      throw lacksCertificate(key.name());
     }
     return new SigningKey(
         listed.name(),
@@ -70,6 +73,13 @@ public record KeyCertificates(RingAccess access) {
         listed.purposes(),
         placeOf(listed, certificate.get()).created(),
         listed.minisignId());
+  }
+
+  /** Returns the failure for an imported key whose fingerprint the ring does not know. */
+  public static FormatException lacksCertificate(String key) {
+    return new FormatException(
+        "key %s was imported, and the ring lacks its OpenPGP certificate: give the published key to 'countersign key openpgp set %<s CERT'. If it has never been an OpenPGP key, see 'countersign key public --help'"
+            .formatted(key));
   }
 
   /**
@@ -111,8 +121,40 @@ public record KeyCertificates(RingAccess access) {
 
   /** Returns a key's certificate in binary, without anything that the coordinator has added. */
   public Optional<Octets> get(String name) throws IOException, InterruptedException {
+    return withOwnCopy(name, fetch(name).certificate());
+  }
+
+  /**
+   * As {@link #get}, for a key that is to sign or be published.
+   *
+   * @throws FormatException if it has none because it waits to be bound as a subkey
+   */
+  public Optional<Octets> forUse(String name) throws IOException, InterruptedException {
+    Fetched fetched = fetch(name);
+    Optional<Octets> certificate = withOwnCopy(name, fetched.certificate());
+    if (certificate.isEmpty() && fetched.isOffered()) {
+      throw new FormatException(
+          "key %s waits to be bound by its master key, so nobody could verify its signatures yet: give the meeting's result to 'countersign key openpgp adopt %<s RESULT'"
+              .formatted(name));
+    }
+    return certificate;
+  }
+
+  /**
+   * Tells the ring that a key waits to be bound as a subkey.
+   *
+   * @param primary the fingerprint of the key that is to bind it
+   */
+  public void noteOffer(String name, String primary) throws InterruptedException {
+    var _ =
+        access
+            .coordinators()
+            .post(path(name) + "-offer", Duration.ZERO, Map.of("primary", primary));
+  }
+
+  private Optional<Octets> withOwnCopy(String name, Optional<Octets> stored)
+      throws IOException, InterruptedException {
     SigningKey key = access.key(name);
-    Optional<Octets> stored = fetch(name);
     Optional<Octets> own = selfSigned(key, stored);
     return own.isEmpty()
         ? own
@@ -308,12 +350,14 @@ public record KeyCertificates(RingAccess access) {
     return Armor.encode(certificate.toByteArray());
   }
 
-  private Optional<Octets> fetch(String key) throws InterruptedException {
+  private Fetched fetch(String key) throws InterruptedException {
     try {
-      return Optional.of(read(access.coordinators().get(path(key), Duration.ZERO)));
+      return new Fetched(
+          Optional.of(read(access.coordinators().get(path(key), Duration.ZERO))),
+          /* isOffered= */ false);
     } catch (ClientException e) {
       if (e.status() == NOT_FOUND) {
-        return Optional.empty();
+        return new Fetched(Optional.empty(), e.code().equals(OFFERED));
       }
       throw e;
     }

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
  *     file; none for a ring on one machine
  * @param refresh the time between reminders to refresh the shares
  * @param published the public key or certificate of an imported key
+ * @param master the published OpenPGP key of which the ring's OpenPGP key is to be a subkey
  */
 public record SetupBlock(
     List<String> formats,
@@ -41,6 +42,7 @@ public record SetupBlock(
     List<String> custodians,
     Duration refresh,
     Optional<Path> published,
+    Optional<Path> master,
     Optional<Ci> ci) {
   public static final String BLOCK = "setup";
 
@@ -179,6 +181,7 @@ public record SetupBlock(
                 Duration.ofSeconds(Custody.Storage.MIN_REFRESH_SECONDS),
                 Duration.ofSeconds(Custody.Storage.MAX_REFRESH_SECONDS)),
             fields.has("published") ? Optional.of(fields.path("published")) : Optional.empty(),
+            fields.has("master") ? Optional.of(fields.path("master")) : Optional.empty(),
             fields.has("ci") ? Optional.of(ci(fields.object("ci"), problems)) : Optional.empty());
     fields.close();
     return Optional.of(setup);
@@ -289,6 +292,8 @@ public record SetupBlock(
                     refresh.toDays()));
     published.ifPresent(
         file -> text.append("  published = " + ConfigUtil.quoteString(file.toString()) + "\n"));
+    master.ifPresent(
+        file -> text.append("  master = " + ConfigUtil.quoteString(file.toString()) + "\n"));
     ci.ifPresent(one ->
         text.append(
             """

@@ -82,7 +82,7 @@ record FormatKeys(CaCalls.Database database) {
     try {
       return Optional.of(database.get("/v1/keys/" + key + "/" + resource, caller));
     } catch (Refusal e) {
-      if (e.status() == NOT_FOUND) {
+      if (e.status() == NOT_FOUND && !e.code().equals(KeyCertificates.OFFERED)) {
         return Optional.empty();
       }
       throw e;

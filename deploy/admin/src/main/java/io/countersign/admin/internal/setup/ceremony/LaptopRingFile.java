@@ -45,11 +45,15 @@ public record LaptopRingFile(String ring, List<Path> holders, Key primary, Optio
    *
    * @param bits {@link KeyType#ED25519_BITS} for an Ed25519 key
    * @param imported the private key's file on the first holder's laptop, if the key exists already
+   * @param published the OpenPGP certificate of an imported key, on the same laptop
    */
-  public record Key(int bits, PlanKey.Existing imported) {
+  public record Key(int bits, PlanKey.Existing imported, Optional<Path> published) {
     /** Returns a key that the ceremony generates. Only an RSA key takes the size. */
     public static Key generated(KeyType type, int bits) {
-      return new Key(type == KeyType.RSA ? bits : KeyType.ED25519_BITS, PlanKey.Existing.NONE);
+      return new Key(
+          type == KeyType.RSA ? bits : KeyType.ED25519_BITS,
+          PlanKey.Existing.NONE,
+          Optional.empty());
     }
   }
 
@@ -173,6 +177,9 @@ public record LaptopRingFile(String ring, List<Path> holders, Key primary, Optio
       line.append(", import-passphrase-file = ")
           .append(ConfigUtil.quoteString(key.imported().passphrase()));
     }
+    key.published()
+        .ifPresent(file ->
+            line.append("\n    published = ").append(ConfigUtil.quoteString(file.toString())));
     return line
         + "\n    threshold = %1$d, quorum = %1$d, unlock = request, self-approval = true }"
             .formatted(majority());

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
 import io.countersign.admin.internal.setup.ceremony.Ceremonies;
+import io.countersign.admin.internal.setup.ceremony.ImportedKeys;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
@@ -57,7 +58,9 @@ final class CeremonyRunCommand implements Callable<Integer> {
     Path home = place.home();
     Ceremonies ceremonies = new Ceremonies(home, Clock.systemUTC(), Console::say);
     Plan plan = ceremonies.prepare(file, made);
+    ImportedKeys keys = ImportedKeys.read(file, plan, plan.seats(), saidByPrepare -> {});
     ceremonies.run(plan, new NamedCard(card, roster.isNonInteractive()), roster::person, apart);
+    keys.keep(home);
     CeremonyResult.report(home, plan, place.json());
     return ExitCode.DONE.code();
   }

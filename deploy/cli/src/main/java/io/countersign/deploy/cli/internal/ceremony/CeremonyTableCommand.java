@@ -3,18 +3,18 @@ package io.countersign.deploy.cli.internal.ceremony;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.setup.CiLookup;
 import io.countersign.admin.internal.setup.ProjectFiles;
-import io.countersign.admin.internal.setup.PublishedKey;
 import io.countersign.admin.internal.setup.SetupReview;
 import io.countersign.admin.internal.setup.SetupRun;
 import io.countersign.admin.internal.setup.ceremony.CeremonyFailure;
+import io.countersign.admin.internal.setup.ceremony.ImportedKeys;
 import io.countersign.admin.internal.setup.ceremony.LocalSeats;
 import io.countersign.admin.internal.setup.ceremony.Table;
 import io.countersign.admin.internal.setup.ceremony.TablePlan;
+import io.countersign.admin.internal.signing.openpgp.KeyDirectory;
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.ceremony.Records;
 import io.countersign.deploy.ceremony.RoomScript;
 import io.countersign.deploy.ceremony.internal.JoinLines;
-import io.countersign.deploy.ceremony.internal.KeyCheck;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
@@ -120,23 +120,22 @@ final class CeremonyTableCommand implements Callable<Integer> {
     LocalSeats own =
         LocalSeats.named(
             plan, laptops.isEmpty() || !named.isEmpty() ? named : laptops.get(0).parties());
-    Optional<Path> published = setup.flatMap(SetupBlock::published);
-    KeyCheck keys =
-        published.isPresent()
-            ? PublishedKey.read(published.get()).check(plan, setup.orElseThrow())
-            : KeyCheck.NONE;
+    ImportedKeys keys = ImportedKeys.read(file, plan, own.seats(), Console::say);
+    List<String> review =
+        setup.isPresent() ? new SetupReview(plan, setup.get()).lines() : List.of();
     Optional<Fault> fault =
         new Table(home, own, at, clock, Console::say)
             .run(
                 new NamedCard(card, roster.isNonInteractive()),
                 keys,
                 roster::person,
-                address -> invite(own, address, isReviewed, setup));
+                address -> invite(own, address, isReviewed, review));
     Console.say("transcript and certificates: " + Records.folder(home, plan));
     if (fault.isPresent() && !isReviewed) {
       Console.say("Remove the cause, and repeat this command: it starts a new ceremony.");
     }
     CeremonyFailure.requireNone(fault);
+    keys.keep(home);
     if (setup.isPresent()) {
       return setUp(plan, setup.get());
     }
@@ -156,7 +155,7 @@ final class CeremonyTableCommand implements Callable<Integer> {
   }
 
   private ProjectFiles files(SetupBlock setup) {
-    return new ProjectFiles(file.resolveSibling("to-commit"), setup);
+    return new ProjectFiles(file.resolveSibling(KeyDirectory.TO_COMMIT), setup);
   }
 
   private Path connection(Plan plan) {
@@ -189,10 +188,10 @@ final class CeremonyTableCommand implements Callable<Integer> {
   }
 
   private static void invite(
-      LocalSeats own, Endpoint table, boolean isReviewed, Optional<SetupBlock> setup) {
+      LocalSeats own, Endpoint table, boolean isReviewed, List<String> review) {
     Plan plan = own.plan();
     if (!isReviewed) {
-      setup.ifPresent(one -> new SetupReview(plan, one).lines().forEach(Console::say));
+      review.forEach(Console::say);
       RoomScript.review(plan).forEach(Console::say);
     }
     Console.say("Each participant runs, on its own machine, which must reach TCP " + table + ":");

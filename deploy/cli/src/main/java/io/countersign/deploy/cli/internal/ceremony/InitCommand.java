@@ -178,7 +178,7 @@ public final class InitCommand implements Callable<Integer> {
     return ExitCode.DONE.code();
   }
 
-  private ReleaseKeys keys() throws IOException {
+  private ReleaseKeys keys() throws IOException, InterruptedException {
     ReleaseKeys keys =
         team.keys(
             key,

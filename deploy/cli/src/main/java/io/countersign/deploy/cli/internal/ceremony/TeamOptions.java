@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.ceremony;
 
 import io.countersign.admin.internal.setup.PublishedKey;
 import io.countersign.admin.internal.setup.ceremony.LaptopRingFile;
+import io.countersign.deploy.ceremony.ExistingKey;
 import io.countersign.deploy.ceremony.internal.ReleaseKeys;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -53,7 +54,8 @@ final class TeamOptions {
           "Its OpenPGP key, certificate or public key as your users have it, on this machine.")
   private Optional<Path> published = Optional.empty();
 
-  ReleaseKeys keys(String main, Optional<KeyType> type, int bits) throws IOException {
+  ReleaseKeys keys(String main, Optional<KeyType> type, int bits)
+      throws IOException, InterruptedException {
     ReleaseKeys keys = releases.keys(main, type, bits);
     if (key.isEmpty() && passphrase.isEmpty() && published.isEmpty()) {
       return keys;
@@ -66,14 +68,19 @@ final class TeamOptions {
           ExitCode.LOCAL,
           "to bring a key, give --import-key with its absolute path on the first site's host, and --published with its public file here");
     }
-    return keys.importing(
-        new ReleaseKeys.Imported(
-            PublishedKey.read(published.get()).bits(key.get(), keys.groups().get(0)),
-            new PlanKey.Existing(key.get(), passphrase.orElse(""))));
+    PublishedKey known = PublishedKey.read(published.get());
+    PlanKey.Existing secret = new PlanKey.Existing(key.get(), passphrase.orElse(""));
+    ReleaseKeys importing =
+        keys.importing(
+            new ReleaseKeys.Imported(known.bits(key.get(), keys.groups().get(0)), secret));
+    if (ExistingKey.isHere(secret)) {
+      known.requireSecret(secret);
+    }
+    return importing;
   }
 
   /** Returns the existing primary key that a ring of laptops is to take over, if one is named. */
-  Optional<LaptopRingFile.Key> importedPrimary() throws IOException {
+  Optional<LaptopRingFile.Key> importedPrimary() throws IOException, InterruptedException {
     if (key.isEmpty() && passphrase.isEmpty() && published.isEmpty()) {
       return Optional.empty();
     }
@@ -83,11 +90,12 @@ final class TeamOptions {
           "to bring a key, give --import-key with its secret file, and --published with what 'gpg --export' writes");
     }
     PublishedKey known = PublishedKey.read(published.get());
-    String secret = known.primaryIn(absolute(key.get()));
-    return Optional.of(
-        new LaptopRingFile.Key(
-            known.bits(secret, FormatGroup.OPENPGP),
-            new PlanKey.Existing(secret, passphrase.map(TeamOptions::absolute).orElse(""))));
+    PlanKey.Existing secret =
+        new PlanKey.Existing(
+            known.primaryIn(absolute(key.get())), passphrase.map(TeamOptions::absolute).orElse(""));
+    int bits = known.bits(secret.file(), FormatGroup.OPENPGP);
+    known.requireSecret(secret);
+    return Optional.of(new LaptopRingFile.Key(bits, secret, published.map(Path::toAbsolutePath)));
   }
 
   private static String absolute(String file) {
@@ -96,7 +104,7 @@ final class TeamOptions {
 
   /** Returns the ring file's block {@code setup}, and asks for what the options leave open. */
   SetupBlock setup(String ring, List<Path> people, SetupOptions.Questions questions)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     List<String> names = people.stream().map(file -> EnrolmentFile.read(file).name()).toList();
     String byDefault = String.join(",", names.size() > 3 ? names.subList(1, names.size()) : names);
     String typed =

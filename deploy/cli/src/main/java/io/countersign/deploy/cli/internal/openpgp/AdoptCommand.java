@@ -32,7 +32,9 @@ import picocli.CommandLine.Parameters;
     name = "adopt",
     description = {
       "Make a ring key a signing subkey of an offline key.",
-      "Without --output, it writes KEY-adopt.sh, which you run where gpg has the secret key. With --output, it takes what that script prints, and asks KEY's approvers once. Repeat that step after gpg has extended or revoked the subkey.",
+      "Given the result of the master key's meeting, it stores that in the ring, and updates the files in the directory keys. Repeat it whenever the subkey has been extended or revoked.",
+      "For a master key in gpg, it first writes KEY-adopt.sh, which you run where gpg has the secret key. Give it what that script prints, and it asks KEY's approvers once.",
+      "Example: countersign key openpgp adopt packages minutes",
       "Example: countersign key openpgp adopt nightly release.asc --expires 2y"
     },
     mixinStandardHelpOptions = true)
@@ -43,7 +45,10 @@ final class AdoptCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "KEY", description = "The ring's key.")
   private String key = "";
 
-  @Parameters(index = "1", paramLabel = "CERT", description = "The public key, as gpg exports it.")
+  @Parameters(
+      index = "1",
+      paramLabel = "CERT",
+      description = "The master's public key, or the folder of its meeting's minutes.")
   private Path file = Path.of("");
 
   @Option(
@@ -56,11 +61,17 @@ final class AdoptCommand implements Callable<Integer> {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FILE",
-      description = "Where to write the key to publish.")
+      description = "Where to write the key to publish (default: keys/KEY.asc).")
   private Optional<String> output = Optional.empty();
 
   @Option(names = "--force", description = "Replace an existing output.")
   private boolean force;
+
+  @Option(
+      names = "--replace",
+      description =
+          "Move the key to another master key, and drop the certificate that the ring has.")
+  private boolean replace;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -73,18 +84,17 @@ final class AdoptCommand implements Callable<Integer> {
     try (Session session = Session.current(options.existing(), Console::say, request.patience())) {
       SubkeyAdoption adoption =
           new SubkeyAdoption(
-              new KeyRequests(session, request.signing(), request.waitTime()), key, file);
-      SignatureOutput target =
-          SignatureOutput.of(
-              output.orElseGet(() -> OutputFile.derived(key + "-adopt.sh")),
-              /* withEvidence= */ false,
-              force,
-              CommandInputs.of(options, file));
+              new KeyRequests(session, request.signing(), request.waitTime()),
+              key,
+              file,
+              Path.of(""));
+      boolean forScript = expiry.isPresent() || (output.isEmpty() && !adoption.isResult());
+      SignatureOutput target = target(adoption, forScript);
       OutputFile written = target.signature().apartFromJson(options.json());
-      if (output.isEmpty()) {
+      if (forScript) {
         adoption.writeScript(new Expiry(expiry.orElse("never")), written);
       } else {
-        Optional<Reply> asked = adoption.finish(written);
+        Optional<Reply> asked = adoption.finish(written, replace);
         if (asked.isPresent()) {
           return Outcomes.report(
               asked.get(),
@@ -102,5 +112,22 @@ final class AdoptCommand implements Callable<Integer> {
       }
       return ExitCode.DONE.code();
     }
+  }
+
+  private SignatureOutput target(SubkeyAdoption adoption, boolean forScript) throws IOException {
+    if (forScript || output.isPresent()) {
+      return SignatureOutput.of(
+          output.orElseGet(() -> OutputFile.derived(key + "-adopt.sh")),
+          /* withEvidence= */ false,
+          force,
+          CommandInputs.of(options, file));
+    }
+    // This file may be the input too, because the result holds all of that.
+    Path published = adoption.defaultOutput();
+    return SignatureOutput.of(
+        OutputFile.derived(published.toString()),
+        /* withEvidence= */ false,
+        force || adoption.supersedes(published),
+        CommandInputs.of(options));
   }
 }

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     name = "offer",
     description = {
       "Offer a key as a subkey of another ring's key.",
-      "It writes the public key and its back-signature, for 'bind --from'. A key in gpg or on a smart card needs no ring here. For a ring key, its approvers are asked once.",
+      "It writes the public key and its back-signature, for an agenda or 'bind --from'. A key in gpg or on a smart card needs no ring here. For a ring key, its approvers are asked once, and 'status' reports the offer until 'adopt' has taken the result in.",
       "Example: countersign key openpgp offer master.asc nightly -o offer.asc"
     },
     mixinStandardHelpOptions = true)
@@ -72,15 +72,23 @@ final class OfferCommand implements Callable<Integer> {
     if (inGpg.isEmpty()) {
       try (Session session =
           Session.current(options.existing(), Console::say, request.patience())) {
-        Reply reply =
+        Optional<Reply> asked =
             offer.ofRingKey(new KeyRequests(session, request.signing(), request.waitTime()), key);
-        return Outcomes.report(
-            reply, "output", target, Map.of("fingerprint", offer.fingerprint()), options.json());
+        if (asked.isPresent()) {
+          return Outcomes.report(
+              asked.get(),
+              "output",
+              target,
+              Map.of("fingerprint", offer.fingerprint()),
+              options.json());
+        }
       }
+    } else {
+      offer.ofGpgKey(inGpg.get());
     }
-    offer.ofGpgKey(inGpg.get());
     if (options.json()) {
-      Console.json(Map.of("exit", 0, "output", written.toString(), "fingerprint", inGpg.get()));
+      Console.json(
+          Map.of("exit", 0, "output", written.toString(), "fingerprint", offer.fingerprint()));
     } else if (!written.isStandardOutput()) {
       Console.print(written.toString());
     }

@@ -10,6 +10,7 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,13 @@ public final class SetupOptions {
       description =
           "The name in the OpenPGP key and the certificate request, such as 'Example Releases <releases@example.org>' (default: the ring's name).")
   private Optional<String> publisher = Optional.empty();
+
+  @Option(
+      names = "--master",
+      paramLabel = "FILE",
+      description =
+          "Your published OpenPGP master key. The ring's OpenPGP key is to be its subkey, so the set-up writes an offer for the master key's next meeting.")
+  private Optional<Path> master = Optional.empty();
 
   @Option(
       names = "--repository",
@@ -78,7 +86,7 @@ public final class SetupOptions {
   /** Returns true if any option describes a release, for which the set-up then writes files. */
   public boolean describeARelease() {
     return !formats.isEmpty()
-        || Stream.of(publisher, repository, id, system, issuer, client)
+        || Stream.of(publisher, master, repository, id, system, issuer, client)
             .anyMatch(Optional::isPresent);
   }
 
@@ -96,9 +104,11 @@ public final class SetupOptions {
   /** Asks for what the options lack, and checks the repository, its issuer and the client. */
   public SetupBlock setup(
       String ring, List<String> custodians, Optional<Path> published, Questions questions)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     List<FormatGroup> groups = SetupBlock.groups(formats());
-    boolean isNamed = groups.contains(FormatGroup.OPENPGP) || groups.contains(FormatGroup.CMS);
+    boolean isNamed =
+        (groups.contains(FormatGroup.OPENPGP) && master.isEmpty())
+            || groups.contains(FormatGroup.CMS);
     String name =
         publisher
             .or(() ->
@@ -110,8 +120,15 @@ public final class SetupOptions {
             .orElse(ring);
     SetupBlock setup =
         new SetupBlock(
-            formats(), name.strip(), custodians, RecommendedRing.REFRESH, published, ci(questions));
+            formats(),
+            name.strip(),
+            custodians,
+            RecommendedRing.REFRESH,
+            published,
+            master.map(Path::toAbsolutePath),
+            ci(questions));
     SetupReview.requirePublisher(setup);
+    SetupReview.requireMaster(setup);
     return setup;
   }
 

@@ -73,6 +73,12 @@ final class PublicKeyCommand implements Callable<Integer> {
   private String userId = "";
 
   @Option(
+      names = "--never-published",
+      description =
+          "With --user-id: this imported key has never been an OpenPGP key, so it gets a new fingerprint. Otherwise, give it its certificate with 'key openpgp set'.")
+  private boolean neverPublished;
+
+  @Option(
       names = {"-o", "--output"},
       paramLabel = "FILE",
       defaultValue = OutputFile.STANDARD_OUTPUT,
@@ -93,6 +99,9 @@ final class PublicKeyCommand implements Callable<Integer> {
     boolean openPgp = form.equals("openpgp") || form.equals("rpm");
     if (!form.equals("openpgp") && !userId.isEmpty()) {
       throw new CommandFailure(ExitCode.LOCAL, "--user-id is only for --as openpgp");
+    }
+    if (neverPublished && userId.isEmpty()) {
+      throw new CommandFailure(ExitCode.LOCAL, "--never-published goes with --user-id");
     }
     OutputFile target =
         OutputFile.of(output, OutputFile.Existing.forced(force), CommandInputs.of(options));
@@ -120,7 +129,7 @@ final class PublicKeyCommand implements Callable<Integer> {
       if (openPgp && userId.isEmpty()) {
         printCertificate(session, target, result);
       } else if (openPgp) {
-        exit = certify(new OpenPgpExport(session, key, userId), target, result);
+        exit = certify(new OpenPgpExport(session, key, userId, neverPublished), target, result);
       } else {
         export(session.ring(), key, target, result);
       }
@@ -135,12 +144,15 @@ final class PublicKeyCommand implements Callable<Integer> {
 
   private void printCertificate(Session session, OutputFile target, Map<String, Object> result)
       throws IOException, InterruptedException {
+    Ring.KeySet key = session.signingKey(name);
     Octets known =
         certificate(session)
             .orElseThrow(() ->
-                new CommandFailure(
-                    ExitCode.LOCAL,
-                    "an OpenPGP key needs a name: add --user-id 'Example <release@example.org>', or give its published certificate to 'countersign key openpgp set'"));
+                key.record().imported()
+                    ? KeyCertificates.lacksCertificate(key.name())
+                    : new CommandFailure(
+                        ExitCode.LOCAL,
+                        "an OpenPGP key needs a name: add --user-id 'Example <release@example.org>', or give its published certificate to 'countersign key openpgp set'"));
     result.put(
         "fingerprint", KeyCertificates.placeOf(session.access().key(name), known).fingerprint());
     RpmKeyFile rpm = new RpmKeyFile(OpenPgpCertificate.readAll(known.toByteArray()).get(0));
@@ -159,7 +171,7 @@ final class PublicKeyCommand implements Callable<Integer> {
     Optional<BetweenMeetings> laptop =
         BetweenMeetings.of(options.home(), options.existing(), session);
     if (laptop.isEmpty()) {
-      return new KeyCertificates(session.access()).get(key.name());
+      return new KeyCertificates(session.access()).forUse(key.name());
     }
     Console.say(laptop.get().asOf());
     return laptop.get().openPgp(key);

@@ -38,8 +38,9 @@ class RecommendedInitIT {
           + Stream.of("ada", "ben", "anna", "alan")
               .map(name -> "../docs/examples/people/" + name + ".enrol")
               .collect(Collectors.joining(","));
-  private static final String PUBLISHED =
-      " --published ../node/src/test/resources/insecure-openpgp/locked-public.asc";
+  private static final String PUBLISHED_FILE =
+      " ../node/src/test/resources/insecure-openpgp/locked-public.asc";
+  private static final String PUBLISHED = " --published" + PUBLISHED_FILE;
 
   private final Path file;
 
@@ -159,6 +160,7 @@ class RecommendedInitIT {
                 List.of("ben", "anna", "alan"),
                 Duration.ofDays(90),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
   }
 
@@ -184,6 +186,12 @@ class RecommendedInitIT {
         "--formats rpm --custodians ada,ada | each once",
         "--formats rpm --custodians ada,eve | eve is none of the people",
         "--formats rpm --publisher a\u001b[2Jb | the publisher is a name",
+        "--formats dsse --master" + PUBLISHED_FILE + " | add openpgp, apt or rpm",
+        "--formats rpm --master ../node/src/test/resources/insecure-openpgp/plain.gpg | secret key",
+        "--formats rpm --import-key /old.key --master"
+            + PUBLISHED_FILE
+            + PUBLISHED
+            + " | leave out the master",
         "--formats rpm --import-key /old.key | --published",
         "--formats rpm --import-key old.key" + PUBLISHED + " | absolute path",
         "--formats minisign --import-key /old.key" + PUBLISHED + " | put another format first"
@@ -191,6 +199,14 @@ class RecommendedInitIT {
   void aMistakeWritesNothing(String options, String message) {
     assertThatThrownBy(() -> init(options)).hasMessageContaining(message);
     assertThat(file).doesNotExist();
+  }
+
+  @Test
+  void theReviewShowsTheMasterKeysFingerprint() throws Exception {
+    Plan plan = init("--formats apt --master" + PUBLISHED_FILE);
+    assertThat(new SetupReview(plan, SetupBlock.in(file).orElseThrow()).lines())
+        .anyMatch(
+            line -> line.matches(" *packages is to be a subkey of master key [0-9A-F]{40}:.*"));
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.internal.setup.PublishedKey;
+import io.countersign.admin.internal.setup.ceremony.ImportedKeys;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.ceremony.internal.KeyCheck;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.security.KeyPairGenerator;
 import java.security.PublicKey;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,7 +53,7 @@ class RingFileMistakesIT {
     Plan plan = init("--formats rpm,dsse --import-key /dev/shm/old.key" + PUBLISHED);
     SetupBlock setup = SetupBlock.in(file).orElseThrow();
     PublishedKey published = PublishedKey.read(setup.published().orElseThrow());
-    KeyCheck check = published.check(plan, setup);
+    KeyCheck check = ImportedKeys.read(file, plan, List.of(), line -> {});
     PublicKey own =
         OpenPgpCertificate.readAll(published.content().toByteArray())
             .get(0)
