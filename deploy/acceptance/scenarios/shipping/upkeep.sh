@@ -12,6 +12,7 @@ for key in ed release; do
   change add-user-id "$work/$key.asc" 'Second <second@example.org>' -o $key-named.asc
   # This request waits while the key changes.
   [ $key = ed ] || says '[45]' 'is kept in' cs key openpgp revoke $key-named.asc -o $key-revoked.asc --wait 0
+  [ $key = ed ] || says 0 600 stat -c %a $key-revoked.asc.pending-key
   # The outdated file lacks the second user ID, whose signature must be renewed too.
   change expire "$work/$key.asc" 2090-01-01 -o $key-expiring.asc
   says 0 '^pub:.*:3786912000:' shown $key-expiring.asc
@@ -21,6 +22,7 @@ for key in ed release; do
   says 0 '^pub:r:' shown $key-revoked.asc
   inspected Revoked $key-revoked.asc
   says 0 600 stat -c %a $key-revoked.asc
+  must test ! -e $key-revoked.asc.pending-key
 done
 
 cat >keys.conf <<END

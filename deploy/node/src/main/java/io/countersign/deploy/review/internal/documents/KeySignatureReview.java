@@ -9,6 +9,7 @@ import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Seal;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.request.FirstCertification;
@@ -236,6 +237,12 @@ public final class KeySignatureReview {
           request.hasSeal()
               ? "the requester can publish this signature at any time, and so end the key. It is sealed, so nobody else gets it"
               : "whoever gets this signature can publish it and end the key: the requester, the coordinator, and any reader of the evidence");
+    }
+    Seal seal = request.seal();
+    if (seal != null && !seal.without().isEmpty()) {
+      page.warn(
+          "the requester leaves out %s, and says that it got wrong values from there"
+              .formatted(String.join(", ", seal.without())));
     }
     said.ends().ifPresent(end -> page.warn("the signature itself expires at " + end));
     if (!said.unusual().isEmpty()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.protocol.evidence.FileSubject;
+import io.countersign.protocol.evidence.Seal;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.testing.TestMandates;
@@ -62,6 +63,21 @@ class KeySignatureReviewTest {
       assertThat(review.body()).contains("reason: retired");
       assertThat(review.warnings()).singleElement().asString().contains("can publish it");
     }
+  }
+
+  @Test
+  void aSealedRevocationSaysWhoGetsItAndWhichDevicesItLeavesOut() {
+    byte[] bytes = signed(0x20, "021d03", OWN);
+    Seal seal = new Seal(Octets.of(MADE.agreement("device-1").spki()), List.of("device-2"));
+    SigningRequest parallel =
+        MADE.request(bytes, RS256, "parallel", Instant.ofEpochSecond(ANY.notBefore())).request();
+
+    assertThat(
+            Reviewer.review(MADE.ring(), parallel.withSeal(seal), Octets.of(bytes), false)
+                .warnings())
+        .satisfiesExactly(
+            first -> assertThat(first).contains("nobody else gets it"),
+            second -> assertThat(second).contains("leaves out device-2"));
   }
 
   @Test
