@@ -142,9 +142,11 @@ record KeyFiles(RingFolder folder, ProjectFiles files, Listener listener) {
       target.write(Octets.of(KeyCertificates.armored(known.get())));
       return Optional.empty();
     }
-    // An imported OpenPGP key has its certificate by now: from its file, or from setup.published.
+    // On one machine, an imported OpenPGP key has brought its certificate, so this key is none. At
+    // sites, the key's file is on another host, and may be one.
+    boolean neverPublished = files.setup().custodians().isEmpty();
     Reply reply =
-        new OpenPgpExport(session, key, files.setup().publisher(), /* neverPublished= */ true)
+        new OpenPgpExport(session, key, files.setup().publisher(), neverPublished)
             .run(OPTIONS, wait, target, armored -> target.write(Octets.of(armored)));
     listener.progress(RequestOutcomes.sentence(reply, target.toString()));
     return Optional.of(new SetupRun.Asked(reply.id(), reply.outcome()));

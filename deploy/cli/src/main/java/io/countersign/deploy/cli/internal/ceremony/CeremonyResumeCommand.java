@@ -1,16 +1,21 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
+import io.countersign.admin.internal.changes.ImportedCertificates;
 import io.countersign.admin.internal.setup.ceremony.Ceremonies;
+import io.countersign.deploy.ceremony.ExistingKey;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.CeremonyResult;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.keyfile.internal.OpenPgpIdentity;
+import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.ceremony.Plan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,8 +49,10 @@ final class CeremonyResumeCommand implements Callable<Integer> {
     Path home = place.home();
     Ceremonies ceremonies = new Ceremonies(home, Clock.systemUTC(), Console::say);
     Plan plan = ceremonies.interrupted(ring);
+    List<OpenPgpIdentity> imported = ExistingKey.identities(plan.keys(), Console::say);
     ceremonies.run(
         plan, new NamedCard(card, roster.isNonInteractive()), roster::person, /* apart= */ false);
+    ImportedCertificates.keep(RingFolder.of(home, ring), imported);
     CeremonyResult.report(home, plan, place.json());
     return ExitCode.DONE.code();
   }
