@@ -44,7 +44,7 @@ public record PublishedKey(Path file, Octets content) {
     return new PublishedKey(file, Octets.of(content));
   }
 
-  public boolean isOpenPgp() {
+  boolean isOpenPgp() {
     return PublicKeyFile.isOpenPgp(content.toByteArray());
   }
 
@@ -62,7 +62,7 @@ public record PublishedKey(Path file, Octets content) {
   }
 
   /** Returns true if the file has this key. In an OpenPGP certificate, a subkey counts too. */
-  public boolean holds(PublicKey key) {
+  boolean holds(PublicKey key) {
     return isOpenPgp()
         ? OpenPgpCertificate.readAll(content.toByteArray()).stream()
             .anyMatch(certificate -> !certificate.find(key).isEmpty())

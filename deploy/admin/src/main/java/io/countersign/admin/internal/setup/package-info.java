@@ -3,7 +3,8 @@
  * CiLookup} and {@code SetupReview} check the team's answers before any key is made. After the
  * ceremony, {@code SetupRun} asks for one record and then for the keys' certificates, and {@code
  * ProjectFiles} writes what the team commits. {@code KeptFiles} reports where files of an earlier
- * run differ. {@code TrialSetup} stands in for people and their CA on one machine.
+ * run differ. {@code ImportedKeys} keeps the identity of existing keys. {@code TrialSetup} stands
+ * in for people and their CA on one machine.
  *
  * <p>The subpackage {@code ceremony} has the steps around the key ceremony of any ring: the ring
  * file, the administrator's card, the checks before it, and the installation after it.

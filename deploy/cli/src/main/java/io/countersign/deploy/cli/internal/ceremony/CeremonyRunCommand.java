@@ -1,7 +1,7 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
+import io.countersign.admin.internal.setup.ImportedKeys;
 import io.countersign.admin.internal.setup.ceremony.Ceremonies;
-import io.countersign.admin.internal.setup.ceremony.ImportedKeys;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.HomeOptions;

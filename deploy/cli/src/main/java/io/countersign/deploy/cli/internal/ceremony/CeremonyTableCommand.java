@@ -2,11 +2,11 @@ package io.countersign.deploy.cli.internal.ceremony;
 
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.setup.CiLookup;
+import io.countersign.admin.internal.setup.ImportedKeys;
 import io.countersign.admin.internal.setup.ProjectFiles;
 import io.countersign.admin.internal.setup.SetupReview;
 import io.countersign.admin.internal.setup.SetupRun;
 import io.countersign.admin.internal.setup.ceremony.CeremonyFailure;
-import io.countersign.admin.internal.setup.ceremony.ImportedKeys;
 import io.countersign.admin.internal.setup.ceremony.LocalSeats;
 import io.countersign.admin.internal.setup.ceremony.Table;
 import io.countersign.admin.internal.setup.ceremony.TablePlan;

@@ -3,8 +3,8 @@ package io.countersign.deploy.cli.internal.ceremony;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.setup.ImportedKeys;
 import io.countersign.admin.internal.setup.PublishedKey;
-import io.countersign.admin.internal.setup.ceremony.ImportedKeys;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.ceremony.internal.KeyCheck;

@@ -1,9 +1,8 @@
-package io.countersign.admin.internal.setup.ceremony;
+package io.countersign.admin.internal.setup;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.session.Session;
-import io.countersign.admin.internal.setup.PublishedKey;
 import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.deploy.ceremony.ExistingKey;
 import io.countersign.deploy.ceremony.PlanFile;
