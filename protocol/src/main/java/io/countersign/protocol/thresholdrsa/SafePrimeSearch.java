@@ -18,7 +18,8 @@ import java.util.function.LongConsumer;
  *
  * <p>Secrets: the primes found. Timing: see {@link Primality}.
  */
-final class SafePrimeSearch {
+public final class SafePrimeSearch {
+  private static final int MODULUS_BITS_MIN = 512;
   private static final int SEGMENT = 1 << 19;
   private static final int PRIMES_WANTED = 2;
 
@@ -41,6 +42,33 @@ final class SafePrimeSearch {
     this.random = random;
     this.primality = new Primality(power, random);
     this.progress = progress;
+  }
+
+  /**
+   * Searches for two safe primes.
+   *
+   * @param modulusBits length of N; even and at least 512
+   * @param power the fastest available exponentiation
+   * @param random the source of candidates
+   * @param threads the number of search threads, at least 1
+   * @param candidatesTested called from any thread with the number of candidates tested so far
+   * @throws IllegalArgumentException if a number is out of range
+   * @throws InterruptedException if the caller was interrupted; nothing is kept
+   */
+  public static SafePrimes generate(
+      int modulusBits,
+      ModularPower power,
+      SecureRandom random,
+      int threads,
+      LongConsumer candidatesTested)
+      throws InterruptedException {
+    if (modulusBits < MODULUS_BITS_MIN || (modulusBits & 1) == 1 || threads < 1) {
+      throw new IllegalArgumentException(
+          "need an even number of bits from %d and a thread, got %d bits and %d threads"
+              .formatted(MODULUS_BITS_MIN, modulusBits, threads));
+    }
+    BigInteger e = BigInteger.valueOf(Dealer.PUBLIC_EXPONENT);
+    return new SafePrimeSearch(modulusBits / 2, e, power, random, candidatesTested).run(threads);
   }
 
   /** Blocks until two primes have been found. */

@@ -15,7 +15,7 @@ import io.countersign.protocol.thresholdrsa.Dealing;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.ModularPower;
 import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.thresholdrsa.SafePrimes;
+import io.countersign.protocol.thresholdrsa.SafePrimeSearch;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
@@ -406,7 +406,7 @@ class RingTest {
     try (Dealing small =
         new Dealer(Engines.best(), random)
             .deal(
-                SafePrimes.generate(1024, power, random, 2, tested -> {}),
+                SafePrimeSearch.generate(1024, power, random, 2, tested -> {}),
                 RING.ring().key("main").orElseThrow().family(Family.ADD).orElseThrow().threshold(),
                 Set.of(Family.ADD, Family.MULT))) {
       altered = FORGE.withKeys(keys -> Rings.change(keys, RingTest::isMain, e -> with(e, small)));

@@ -16,7 +16,7 @@ class SafePrimesTest {
   void findsTwoSafePrimesOfExactlyHalfTheLength() throws InterruptedException {
     AtomicLong tested = new AtomicLong();
     SafePrimes primes =
-        SafePrimes.generate(
+        SafePrimeSearch.generate(
             512,
             ModularPower.JAVA,
             new SecureRandom(),
@@ -77,8 +77,8 @@ class SafePrimesTest {
   void stopsWhenInterrupted() {
     Thread.currentThread().interrupt();
 
-    assertThatThrownBy(
-            () -> SafePrimes.generate(4096, ModularPower.JAVA, new SecureRandom(), 1, count -> {}))
+    assertThatThrownBy(() ->
+            SafePrimeSearch.generate(4096, ModularPower.JAVA, new SecureRandom(), 1, count -> {}))
         .isInstanceOf(InterruptedException.class);
   }
 
@@ -90,7 +90,7 @@ class SafePrimesTest {
         };
 
     assertThatIllegalStateException()
-        .isThrownBy(() -> SafePrimes.generate(512, broken, new SecureRandom(), 1, count -> {}))
+        .isThrownBy(() -> SafePrimeSearch.generate(512, broken, new SecureRandom(), 1, count -> {}))
         .withRootCauseInstanceOf(ArithmeticException.class);
   }
 
@@ -99,11 +99,12 @@ class SafePrimesTest {
     for (int bits : new int[] {511, 513, 256, 0}) {
       assertThatIllegalArgumentException()
           .isThrownBy(() ->
-              SafePrimes.generate(bits, ModularPower.JAVA, new SecureRandom(), 1, count -> {}));
+              SafePrimeSearch.generate(
+                  bits, ModularPower.JAVA, new SecureRandom(), 1, count -> {}));
     }
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () -> SafePrimes.generate(512, ModularPower.JAVA, new SecureRandom(), 0, count -> {}));
+        .isThrownBy(() ->
+            SafePrimeSearch.generate(512, ModularPower.JAVA, new SecureRandom(), 0, count -> {}));
   }
 
   @Test
@@ -120,8 +121,8 @@ class SafePrimesTest {
         .isThrownBy(() -> SafePrimes.of(BigInteger.valueOf(53), BigInteger.valueOf(47)))
         .withMessage("need p and q to be 3 modulo 4");
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () -> SafePrimes.generate(512, ModularPower.JAVA, new SeededRandom(1), 0, count -> {}))
+        .isThrownBy(() ->
+            SafePrimeSearch.generate(512, ModularPower.JAVA, new SeededRandom(1), 0, count -> {}))
         .withMessageEndingWith("got 512 bits and 0 threads");
   }
 }

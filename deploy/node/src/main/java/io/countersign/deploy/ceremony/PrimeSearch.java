@@ -4,6 +4,7 @@ import io.countersign.device.ceremony.SeatWorker;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.thresholdrsa.ImportedKey;
+import io.countersign.protocol.thresholdrsa.SafePrimeSearch;
 import io.countersign.protocol.thresholdrsa.SafePrimes;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 import java.io.IOException;
@@ -38,7 +39,7 @@ public final class PrimeSearch implements SeatWorker.PrimeSource {
     say.accept("searching the primes of key " + key + ", RSA-" + bits);
     SecretArithmetic engine = Engines.best();
     AtomicLong said = new AtomicLong();
-    return SafePrimes.generate(
+    return SafePrimeSearch.generate(
         bits,
         engine::powPublic,
         random,
