@@ -30,14 +30,14 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /** A release's archive of samples, unpacked, with a clock that stands a minute after the freeze. */
-final class Samples implements AutoCloseable {
+public final class Samples implements AutoCloseable {
   private final Path folder;
   private final String ring;
   private final Clock clock;
   private final Map<String, NodeKeys> keys = new HashMap<>();
   private final Map<String, ApproverCard> cards = new HashMap<>();
 
-  Samples(String release, String ring, Path folder) throws IOException {
+  public Samples(String release, String ring, Path folder) throws IOException {
     this.folder = folder;
     this.ring = ring;
     try (InputStream in =
@@ -68,7 +68,7 @@ final class Samples implements AutoCloseable {
     return folder.resolve("home");
   }
 
-  Path file(String name) {
+  public Path file(String name) {
     return folder.resolve("files").resolve(name);
   }
 

@@ -13,6 +13,7 @@ import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.deploy.review.internal.documents.KeySignatureReview;
 import io.countersign.deploy.review.internal.evidence.ReleaseEvidence;
 import io.countersign.deploy.review.internal.evidence.SplitEvidence;
+import io.countersign.protocol.ceremony.internal.Laptop;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.FileSubject;
@@ -95,6 +96,12 @@ final class MinutesCheck {
     noteGapsOf(coverage);
     boolean complete = lacks.isEmpty() && faults.isEmpty();
     noteMissingEvidence(entries);
+    MinutesIndex.Attendance meeting = index.meeting();
+    if (meeting != null && new Laptop(meeting.laptop()).isExcludedFrom(ring)) {
+      lacks.add(
+          "the ring has revoked %s, which signed these minutes: take those of another laptop"
+              .formatted(meeting.laptop()));
+    }
     Map<String, String> publish = new TreeMap<>(index.files());
     publish.keySet().removeIf(path -> !path.startsWith(MinutesFolder.PUBLISH + "/"));
     return new Minutes(
@@ -105,7 +112,7 @@ final class MinutesCheck {
         index.requester(),
         index.since(),
         hasEnd() ? index.until() : null,
-        index.meeting(),
+        meeting,
         publish,
         entries,
         complete,
