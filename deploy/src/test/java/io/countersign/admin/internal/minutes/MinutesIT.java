@@ -115,7 +115,7 @@ class MinutesIT {
         laptops.resolve("ada/extended.asc"),
         Files.createDirectories(folder.publish()).resolve("primary.asc"));
     var scope = new Scope(List.of("primary", "root"), "", List.of(), 0, SigningRequest.LAST_SECOND);
-    MinutesWriter writer = new MinutesWriter(folder, scope, Listener.SILENT);
+    MinutesWriter writer = new MinutesWriter(folder, scope, "0".repeat(32), Listener.SILENT);
     for (String holder : List.of("ada", "bo")) {
       writer.addCopy(rings, StoredLog.of(rings.latest(), device(holder)));
     }
@@ -385,7 +385,7 @@ class MinutesIT {
 
     assertThat(withEvidence(file -> file).complete()).isTrue();
     MinutesFolder folder = new MinutesFolder(work.resolve("audit"));
-    Path log = folder.logOf("bo-laptop").resolve("log-000001.jsonl");
+    Path log = folder.logs().resolve("bo-laptop/log-000001.jsonl");
     Files.write(
         log,
         Files.readAllLines(log).stream()
@@ -436,6 +436,21 @@ class MinutesIT {
       assertThat(verify(first).meeting().absent()).containsExactly("ada-laptop");
       assertThat(MinutesFolder.ofMeeting(ring("bo"), day.plusDays(2)).path().getFileName())
           .hasToString(day.plusDays(2).toString());
+    }
+  }
+
+  @Test
+  void aLaptopThatLeftEarlyCompletesItsMinutesLater() throws Exception {
+    Laptop own = Laptop.of("cy");
+    try (Session session = Session.uncached(ring("cy"), Listener.SILENT)) {
+      MeetingMinutes.begin(ring("cy"), session).follow(own, List.of(own, Laptop.of("ada")));
+      MinutesFolder folder = MinutesFolder.ofMeeting(ring("cy"));
+      assertThatThrownBy(() -> verify(folder)).hasMessageContaining("key meeting end");
+
+      assertThat(MeetingMinutes.completeInterrupted(ring("cy"), session, own)).isNotEmpty();
+
+      assertThat(verify(folder).meeting().present()).containsExactly("ada-laptop", "cy-laptop");
+      assertThat(MeetingMinutes.completeInterrupted(ring("cy"), session, own)).isEmpty();
     }
   }
 }

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.meeting;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.minutes.MeetingMinutes;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.setup.ceremony.OwnAddresses;
 import io.countersign.client.internal.Deadline;
@@ -78,6 +79,9 @@ public final class Meeting {
   /** The notices of the last round, which are not shown again while they hold. */
   private Set<String> standingNotices = Set.of();
 
+  /** Present once the meeting has opened. */
+  private Optional<MeetingMinutes> minutes = Optional.empty();
+
   private boolean hasOpened;
   private Deadline nextNote = Deadline.after(Duration.ZERO);
 
@@ -140,6 +144,7 @@ public final class Meeting {
       if (awaitRing()) {
         greeter.enter(Greeting.Stage.OPEN);
         hasOpened = true;
+        minutes = Optional.of(MeetingMinutes.begin(folder, session));
         sendImportedCertificates();
         round(List.of());
         report(present()).opening(known, expiries(), now()).forEach(listener::progress);
@@ -147,6 +152,9 @@ public final class Meeting {
             "Leave this running, and work in another terminal. To finish, one holder runs: countersign key meeting end");
         while (!isEnding()) {
           round(hasMajority() ? List.of() : List.of(NO_MAJORITY));
+          if (hasMajority()) {
+            minutes.orElseThrow().follow(own.laptop(), present());
+          }
         }
       }
       atTheEnd = present();
@@ -156,7 +164,11 @@ public final class Meeting {
       own.deleteHosts();
     }
     own.updateParties();
-    conclude(report(atTheEnd).closing(withoutVote, expiries(), now()));
+    List<String> lines = new ArrayList<>(report(atTheEnd).closing(withoutVote, expiries(), now()));
+    if (minutes.isPresent()) {
+      lines.addAll(minutes.get().complete(own.laptop(), atTheEnd));
+    }
+    conclude(lines);
     return withoutVote.isEmpty();
   }
 
@@ -294,6 +306,9 @@ public final class Meeting {
     List<Laptop> withoutVote = awaitCatchingUp();
     if (hasOpened && own.isDeviceCurrent()) {
       noteVisit();
+    }
+    if (minutes.isPresent() && hasMajority()) {
+      var _ = minutes.get().readLogs(present());
     }
     greeter.enter(Greeting.Stage.CLOSED);
     Deadline forOthers = Deadline.after(CLOSING.plus(Room.SILENCE));

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.meeting;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.minutes.MeetingMinutes;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Deadline;
 import io.countersign.deploy.local.RingFolder;
@@ -60,7 +61,10 @@ public final class MeetingEnd {
         confirmExpiries(own, listener);
       }
       if (!askToEnd(GreetingLink.of(session))) {
-        return List.of("No meeting runs on " + own.laptop().name() + ".");
+        List<String> lines =
+            new ArrayList<>(List.of("No meeting runs on " + own.laptop().name() + "."));
+        lines.addAll(MeetingMinutes.completeInterrupted(folder, session, own.laptop()));
+        return lines;
       }
     }
     if (!Deadline.after(TIMEOUT).await(POLL, MeetingEnd::hasEnded)) {

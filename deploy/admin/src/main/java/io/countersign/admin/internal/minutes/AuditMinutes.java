@@ -144,7 +144,7 @@ public record AuditMinutes(
       throws IOException, InterruptedException {
     MinutesFolder folder = new MinutesFolder(PrivateFiles.folder(output));
     try {
-      MinutesWriter writer = new MinutesWriter(folder, scope, listener);
+      MinutesWriter writer = new MinutesWriter(folder, scope, DeviceLogs.newNonce(), listener);
       collecting.into(writer);
       return writer.finish(rings, Optional.empty());
     } finally {

@@ -36,10 +36,11 @@ import java.util.TreeMap;
  * are either the signed excerpts that came through a coordinator, or copies of the log files, since
  * only a running device can sign an excerpt.
  *
+ * @param directory has a subdirectory for each device
  * @param records the ring's configuration records, from record 0
  * @param nonce that of every question, so that a verifier can ask the same ones
  */
-record KeptLogs(MinutesFolder folder, Ring ring, List<String> records, String nonce) {
+record KeptLogs(Path directory, Ring ring, List<String> records, String nonce) {
   private static final int MAX_EXCERPT_BYTES = 16 << 20;
 
   /** Numbers each device's excerpts in the order of the questions. */
@@ -48,8 +49,8 @@ record KeptLogs(MinutesFolder folder, Ring ring, List<String> records, String no
 
     Path next(LogQuestion question) {
       int number = counts.merge(question.device(), 1, Integer::sum);
-      return folder
-          .logOf(question.device())
+      return directory
+          .resolve(question.device())
           .resolve(String.format(Locale.ROOT, "excerpt-%06d.json", number));
     }
 
@@ -69,7 +70,7 @@ record KeptLogs(MinutesFolder folder, Ring ring, List<String> records, String no
             LogExcerpt.Signed answer = coordinator.read(question);
             if (answer.problem().isEmpty()) {
               try {
-                PrivateFiles.folder(folder.logOf(question.device()));
+                PrivateFiles.folder(directory.resolve(question.device()));
                 PrivateFiles.create(next(question), Json.write(answer));
               } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -84,8 +85,8 @@ record KeptLogs(MinutesFolder folder, Ring ring, List<String> records, String no
   DeviceLogs kept() throws IOException {
     Map<String, StoredLog> copies = new TreeMap<>();
     for (Ring.Party party : ring.parties()) {
-      if (FileLogStore.exists(folder.logOf(party.name()))) {
-        StoredLog copy = StoredLog.of(ring, folder.logOf(party.name()));
+      if (FileLogStore.exists(directory.resolve(party.name()))) {
+        StoredLog copy = StoredLog.of(ring, directory.resolve(party.name()));
         copies.put(copy.device(), copy);
       }
     }
@@ -135,7 +136,7 @@ record KeptLogs(MinutesFolder folder, Ring ring, List<String> records, String no
    */
   boolean copy(StoredLog log) throws IOException {
     try (LogStore store = FileLogStore.readOnly(log.folder())) {
-      Path copy = PrivateFiles.folder(folder.logOf(log.device()));
+      Path copy = PrivateFiles.folder(directory.resolve(log.device()));
       List<Path> files = new ArrayList<>();
       for (int segment : store.segments()) {
         files.add(copy.resolve(String.format(Locale.ROOT, "log-%06d.jsonl", segment)));

@@ -136,7 +136,7 @@ final class MinutesCheck {
   private Coverage readLogs(List<Entry> entries, Set<String> logged)
       throws IOException, InterruptedException {
     try {
-      return new KeptLogs(folder, rings.latest(), rings.records(), index.nonce())
+      return new KeptLogs(folder.logs(), rings.latest(), rings.records(), index.nonce())
           .kept()
           .cover(
               index.scope(),

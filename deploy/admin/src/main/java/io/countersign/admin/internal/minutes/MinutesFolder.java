@@ -16,8 +16,10 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -34,6 +36,8 @@ public record MinutesFolder(Path path) {
   static final String SIGNATURE = "minutes.jws";
   static final String TEXT = "minutes.txt";
 
+  private static final String DRAFT = "unfinished.json";
+  private static final String FRESH_LOGS = "logs.new";
   private static final int MOST_FILES = 200_000;
 
   /** The files that macOS and Windows leave on a USB stick. */
@@ -58,6 +62,23 @@ public record MinutesFolder(Path path) {
             : recent.getLast();
     PrivateFiles.folder(folder.publish());
     return folder;
+  }
+
+  /** Returns the minutes of the latest meeting that has opened, but not ended, on this laptop. */
+  static Optional<MinutesFolder> interrupted(RingFolder ring) throws IOException {
+    if (!Files.isDirectory(all(ring))) {
+      return Optional.empty();
+    }
+    try (Stream<Path> folders = Files.list(all(ring))) {
+      return folders
+          .map(MinutesFolder::new)
+          .filter(one -> Files.exists(one.draft()) && !one.isFinished())
+          .max(Comparator.comparing(MinutesFolder::path));
+    }
+  }
+
+  private static Path all(RingFolder ring) {
+    return ring.path().resolve("minutes");
   }
 
   /** Returns the minutes of the meetings that began on one day, oldest first. */
@@ -92,8 +113,7 @@ public record MinutesFolder(Path path) {
   }
 
   private static MinutesFolder numbered(RingFolder ring, LocalDate day, int number) {
-    return new MinutesFolder(
-        ring.path().resolve("minutes").resolve(day + (number == 1 ? "" : "." + number)));
+    return new MinutesFolder(all(ring).resolve(day + (number == 1 ? "" : "." + number)));
   }
 
   /**
@@ -117,13 +137,25 @@ public record MinutesFolder(Path path) {
     return evidence().resolve(number + ".evidence");
   }
 
-  Path logOf(String device) {
-    return path.resolve("logs").resolve(device);
+  Path logs() {
+    return path.resolve("logs");
   }
 
-  /** Deletes what an unfinished attempt to complete the minutes has written. */
-  void deleteAllButPublish() throws IOException {
-    for (String name : List.of("logs", "evidence", "records", "ring.jws", TEXT, SIGNATURE)) {
+  /** Returns the directory for excerpts while they are fetched. */
+  Path freshLogs() {
+    return path.resolve(FRESH_LOGS);
+  }
+
+  /** Returns the file of a meeting's {@link MeetingDraft}. */
+  Path draft() {
+    return path.resolve(DRAFT);
+  }
+
+  /**
+   * Deletes what an interrupted attempt to fetch the logs or to complete the minutes has written.
+   */
+  void deleteLeftovers() throws IOException {
+    for (String name : List.of(FRESH_LOGS, "evidence", "records", "ring.jws", TEXT, SIGNATURE)) {
       PrivateFiles.deleteTree(path.resolve(name));
     }
   }
@@ -154,8 +186,7 @@ public record MinutesFolder(Path path) {
           root.relativize(file).toString().replace(root.getFileSystem().getSeparator(), "/");
       boolean isRegular = Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
       boolean isUnlisted =
-          name.equals(INDEX)
-              || name.equals(SIGNATURE)
+          List.of(INDEX, SIGNATURE, DRAFT).contains(name)
               || (!name.startsWith(PUBLISH + "/")
                   && LITTER.matcher(String.valueOf(file.getFileName())).matches());
       if (!isRegular) {

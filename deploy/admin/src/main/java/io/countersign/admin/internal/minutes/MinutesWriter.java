@@ -31,7 +31,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,38 +58,53 @@ final class MinutesWriter {
     SplitEvidence of(String id) throws InterruptedException;
   }
 
-  /** Starts afresh: of an earlier, unfinished attempt only the files to publish stay. */
-  MinutesWriter(MinutesFolder folder, Scope scope, Listener listener) throws IOException {
+  /**
+   * Keeps the logs and the files to publish that the folder has, and deletes what an interrupted
+   * {@link #finish} has written.
+   *
+   * @param nonce for the questions to the devices, the same for all excerpts in the folder
+   */
+  MinutesWriter(MinutesFolder folder, Scope scope, String nonce, Listener listener)
+      throws IOException {
     this.folder = folder;
     this.scope = scope;
+    this.nonce = nonce;
     this.listener = listener;
     this.evidence = new KeptEvidence(folder);
-    byte[] random = new byte[16];
-    new SecureRandom().nextBytes(random);
-    this.nonce = Octets.of(random).hex();
-    folder.deleteAllButPublish();
+    folder.deleteLeftovers();
   }
 
-  /** Keeps the excerpts of the devices' logs that a coordinator passes on. */
+  /**
+   * Keeps the excerpts of the devices' logs that a coordinator passes on. They replace earlier ones
+   * only if they prove the minutes complete.
+   */
   Coverage addExcerpts(RingHistory rings, DeviceLogs.Source coordinator)
       throws IOException, InterruptedException {
+    Path fresh = PrivateFiles.folder(folder.freshLogs());
     try {
-      return logs(rings).keeping(coordinator).cover(scope, (_, _) -> {});
+      Coverage coverage = logs(fresh, rings).keeping(coordinator).cover(scope, (_, _) -> {});
+      if (coverage.reasons().isEmpty() || !Files.exists(folder.logs())) {
+        PrivateFiles.deleteTree(folder.logs());
+        PrivateFiles.move(fresh, folder.logs());
+      }
+      return coverage;
     } catch (UncheckedIOException e) {
       throw e.getCause();
+    } finally {
+      PrivateFiles.deleteTree(fresh);
     }
   }
 
   void addCopy(RingHistory rings, StoredLog log) throws IOException {
-    if (!logs(rings).copy(log)) {
+    if (!logs(folder.logs(), rings).copy(log)) {
       listener.progress(
           "warning: the log of %s is left out, because a revocation certificate or a JWS could be rebuilt from it. A running ring gives excerpts in its place"
               .formatted(log.device()));
     }
   }
 
-  private KeptLogs logs(RingHistory rings) {
-    return new KeptLogs(folder, rings.latest(), rings.records(), nonce);
+  private KeptLogs logs(Path directory, RingHistory rings) {
+    return new KeptLogs(directory, rings.latest(), rings.records(), nonce);
   }
 
   /** Returns the archives in a coordinator's journal directory, and then the journal itself. */

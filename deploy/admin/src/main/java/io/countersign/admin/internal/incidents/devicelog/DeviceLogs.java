@@ -16,9 +16,11 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.node.LogExcerpt;
 import io.countersign.protocol.internal.node.LogQuestion;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +50,8 @@ public record DeviceLogs(
     Clock clock,
     Set<String> distrusted,
     Map<String, StoredLog> stored) {
+  private static final SecureRandom RANDOM = new SecureRandom();
+
   /** The history is read from this long before a period, because clocks differ. */
   private static final long HISTORY_MARGIN_SECONDS = 24 * 3600;
 
@@ -58,7 +62,7 @@ public record DeviceLogs(
 
     /** Returns the nonce for the next question. Excerpts that are kept must have a known one. */
     default String nonce() {
-      return RemoteLog.newNonce();
+      return newNonce();
     }
 
     /** Returns the reason for a missing excerpt in the words that the user reads. */
@@ -132,6 +136,13 @@ public record DeviceLogs(
       texts.add(files.text(sequence).orElseThrow());
     }
     return texts;
+  }
+
+  /** Returns a random nonce for a question. */
+  public static String newNonce() {
+    byte[] nonce = new byte[16];
+    RANDOM.nextBytes(nonce);
+    return Octets.of(nonce).hex();
   }
 
   boolean isOffline() {

@@ -7,9 +7,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.node.LogExcerpt;
 import io.countersign.protocol.internal.node.LogQuestion;
-import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +21,6 @@ import java.util.TreeSet;
  * repeats the question's nonce and filters, so the coordinator cannot alter or replay one.
  */
 final class RemoteLog {
-  private static final SecureRandom RANDOM = new SecureRandom();
   private static final int BUSY_TRIES = 40;
   private static final long BUSY_MILLIS = 250;
 
@@ -45,12 +42,6 @@ final class RemoteLog {
     this.device = device;
     this.from = from;
     this.problem = device.revoked() ? "the device has left the ring" : "";
-  }
-
-  static String newNonce() {
-    byte[] nonce = new byte[16];
-    RANDOM.nextBytes(nonce);
-    return Octets.of(nonce).hex();
   }
 
   private boolean isDistrusted() {

@@ -1,0 +1,52 @@
+package io.countersign.admin.internal.minutes;
+
+import io.countersign.admin.internal.incidents.devicelog.DeviceLogs;
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.internal.io.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The content of {@code unfinished.json}, with which a meeting's minutes can be continued or
+ * completed after an interruption.
+ *
+ * @param since the Unix second at which their period begins
+ * @param nonce that of the excerpts that are already kept
+ * @param present the laptops that have taken part
+ */
+record MeetingDraft(int v, long since, String nonce, List<String> present) {
+  /**
+   * Reads a folder's draft, or else starts one without the logs that an unreadable one has left.
+   */
+  static MeetingDraft of(MinutesFolder folder, RingFolder ring) throws IOException {
+    try {
+      return Json.read(MinutesIndex.CHECK, Files.readAllBytes(folder.draft()), MeetingDraft.class);
+    } catch (NoSuchFileException | EvidenceException missingOrDamaged) {
+      PrivateFiles.deleteTree(folder.logs());
+      return new MeetingDraft(
+          MinutesIndex.VERSION, folder.startOfMeeting(ring), DeviceLogs.newNonce(), List.of());
+    }
+  }
+
+  MeetingDraft with(List<Laptop> laptops) {
+    return new MeetingDraft(
+        v,
+        since,
+        nonce,
+        Stream.concat(present.stream(), laptops.stream().map(Laptop::name))
+            .distinct()
+            .sorted()
+            .toList());
+  }
+
+  void write(MinutesFolder folder) throws IOException {
+    DurableFiles.replace(folder.draft(), Json.write(this));
+  }
+}
