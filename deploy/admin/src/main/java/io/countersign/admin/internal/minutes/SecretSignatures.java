@@ -9,7 +9,8 @@ import java.util.Optional;
 
 /**
  * Recognizes the signatures that must stay out of minutes, because having one gives power: the
- * revocation of a whole OpenPGP key, and a JWS, which may be a credential.
+ * revocation of a whole OpenPGP key, which up to release 0.8.0 was not sealed, and a JWS, which may
+ * be a credential.
  */
 final class SecretSignatures {
   /** The name that every release has given the request for a revocation certificate. */
@@ -19,7 +20,8 @@ final class SecretSignatures {
 
   static boolean includes(SigningRequest request) {
     FileSubject subject = request.subject();
-    return includes(request.purpose(), request.name())
+    return request.hasSeal()
+        || includes(request.purpose(), request.name())
         || (subject != null && subject.format().equals("jws"))
         || statement(request).filter(said -> said.act() == KeyStatement.Act.REVOKE).isPresent();
   }
