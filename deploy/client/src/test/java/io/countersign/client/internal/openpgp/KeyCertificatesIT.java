@@ -12,6 +12,7 @@ import io.countersign.client.internal.SigningKey;
 import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.internal.io.DurableFiles;
@@ -25,6 +26,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -36,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.assertj.core.api.SoftAssertions;
 import org.bouncycastle.bcpg.PacketTags;
+import org.bouncycastle.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -204,6 +207,65 @@ class KeyCertificatesIT {
     stored = Optional.of(StrangersPackets.withWrongPrefix(revoked));
     answerToUpload = stored;
     assertThat(certificates.get("old")).contains(revoked);
+  }
+
+  /** Returns the published key with a certification by somebody else. */
+  private Octets certified() throws IOException {
+    KeyPacket foreign = KeyPacket.split(StrangersPackets.certificate().toByteArray()).get(2);
+    return join(published, Octets.of(foreign.encoded()));
+  }
+
+  private void becomeAnotherRequester() throws IOException {
+    try (DirectoryStream<Path> copies = Files.newDirectoryStream(folder, "openpgp-*")) {
+      for (Path copy : copies) {
+        Files.delete(copy);
+      }
+    }
+  }
+
+  @Test
+  void othersCertificationsReachEveryRequesterAndARestoredCoordinator() throws Exception {
+    Octets certified = certified();
+    assertThat(certificates.put("old", certified, false)).isEqualTo(certified);
+    stored = Optional.empty();
+    assertThat(certificates.get("old")).contains(certified);
+
+    // A real coordinator merges a later upload without them into what it has.
+    Octets copies = join(stored.orElseThrow(), revoked());
+    stored =
+        Optional.of(SignedCopy.stored(OpenPgpCertificate.readOne(copies.toByteArray()), copies));
+    becomeAnotherRequester();
+    assertThat(KeyPacket.split(certificates.get("old").orElseThrow().toByteArray()))
+        .containsAll(KeyPacket.split(certified.toByteArray()))
+        .hasSize(5);
+
+    assertThat(certificates.put("old", published, true)).isEqualTo(published);
+    assertThat(certificates.get("old")).contains(published);
+  }
+
+  @Test
+  void aCoordinatorCannotSignACopyItself() throws Exception {
+    byte[] payload = Arrays.prepend(certified().toByteArray(), (byte) 1);
+    var coordinatorsKey = made.identity(TestRing.COORDINATOR);
+    for (String claimed : List.of(TestRing.COORDINATOR, TestRing.REQUESTER)) {
+      String serial = ring.party(claimed).orElseThrow().serial();
+      Jws forged =
+          Jws.sign("ES256", "countersign-openpgp-copy+jws", serial, payload, coordinatorsKey::sign);
+      Octets text = Octets.of(forged.text().getBytes(StandardCharsets.US_ASCII));
+      stored = Optional.of(join(published, Octets.of(new KeyPacket(60, text).encoded())));
+
+      assertThat(certificates.get("old")).contains(published);
+    }
+  }
+
+  @Test
+  void aCertificateTooLargeForTheRingStaysWholeAtItsRequester() throws Exception {
+    Octets padding = Octets.of(new KeyPacket(21, Octets.of(new byte[200_000])).encoded());
+    Octets large = join(certified(), padding);
+
+    assertThat(certificates.put("old", large, false)).isEqualTo(large);
+    assertThat(stored).contains(published);
+    assertThat(certificates.get("old")).contains(large);
   }
 
   private String keyHash() {
