@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.countersign.client.internal.openpgp.CertificateEdits.Edit;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate.Key;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.bouncycastle.bcpg.PacketTags;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -64,7 +66,8 @@ class EditsLikeGpgIT {
     Path owner = Files.createTempDirectory(folder, "");
     byte[] theirs;
     try {
-      gpg(owner, sample.file("key"), "--import");
+      gpg(owner, sample.file("pub"), "--import");
+      gpg(owner, primarySecret(sample), "--import");
       gpg(owner, new byte[0], command);
       theirs = gpg(owner, new byte[0], "--export");
     } finally {
@@ -81,6 +84,15 @@ class EditsLikeGpgIT {
         .containsExactlyInAnyOrderElementsOf(listing(sample, theirs));
     // The primary user ID follows the key. gpg's own edit may change it, and warns of that.
     assertThat(ours.get(1)).isEqualTo(before.get(1));
+  }
+
+  /** Leaves out the subkeys, because gpg 2.5.18 cannot import all the secrets that it exports. */
+  private static byte[] primarySecret(SampleKey sample) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    KeyPacket.split(sample.file("key")).stream()
+        .takeWhile(packet -> packet.tag() != PacketTags.SECRET_SUBKEY)
+        .forEachOrdered(packet -> out.writeBytes(packet.asRead()));
+    return out.toByteArray();
   }
 
   /** Returns each part's type, validity, key ID, expiry, name and uses, after a refresh. */
