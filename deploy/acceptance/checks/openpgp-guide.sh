@@ -10,13 +10,17 @@ countersign() { cs "$@"; }
 # Ends the loop of approvers if a command fails.
 undo() { rm -f "$work/step/approving"; }
 
-# An old key, and users who have installed it as users.asc.
+# An old key that a friend has certified, and users who have installed it as users.asc.
 make_old_key() {
   local GNUPGHOME=$PWD/old-gnupg
   mkdir "$GNUPGHOME"
   must gpg --batch --passphrase '' --faked-system-time 20210304T050607 --quick-gen-key 'Old Releases <old@example.org>' rsa2048 sign never
   gpg --export-secret-keys >old.key
-  gpg --armor --export >users.asc
+  local old
+  old=$(gpg --with-colons --list-keys | awk -F: '/^fpr/ { print $10 }')
+  must gpg --batch --passphrase '' --quick-gen-key friend@example.org ed25519 sign never
+  must gpg --batch --local-user friend@example.org --quick-sign-key "$old"
+  gpg --armor --export "$old" >users.asc
   gpgconf --kill gpg-agent
 }
 # sign_with KEY
@@ -86,4 +90,10 @@ says 0 'subkey has been revoked' gpg_verify
 says 13 '' cs verify repo/InRelease --public-key users.asc
 sign_with archive
 users_accept revoked.asc
+
+# A requester that has no copy of its own gets the friend's certification from the ring.
+find home -name 'openpgp-*.pgp' -delete
+must cs key public archive --as openpgp -o printed.asc
+cmp printed.asc revoked.asc
+says 0 'sigclass 0x10' gpg --list-packets printed.asc
 stop_command_server

@@ -8,6 +8,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -209,6 +210,21 @@ public record CertificateEdits(
         .filter(key -> key.revocation().isEmpty())
         .flatMap(key -> key.binding().stream())
         .anyMatch(binding -> (binding.getHashedSubPackets().getKeyFlags() & ENCRYPTS) != 0);
+  }
+
+  /** Returns the unrevoked subkeys that are too large for this key's approvers to be shown. */
+  public List<OpenPgpCertificate.Key> unmanageableSubkeys() {
+    List<OpenPgpCertificate.Key> all = new ArrayList<>();
+    try {
+      for (OpenPgpCertificate.Key key : certificate.keys()) {
+        if (key.revocation().isEmpty() && !revoke(key, Cause.COMPROMISED).getFirst().canBeShown()) {
+          all.add(key);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return all;
   }
 
   /** Sets a subkey's expiry, and replaces its back-signature with this packet. */

@@ -4,17 +4,14 @@ import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.client.internal.SigningKey;
+import io.countersign.client.internal.openpgp.KeptCopies.Kind;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
-import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.PublicKey;
 import java.time.Duration;
 import java.time.Instant;
@@ -158,13 +155,14 @@ public record KeyCertificates(RingAccess access) {
     Optional<Octets> own = selfSigned(key, stored);
     return own.isEmpty()
         ? own
-        : Optional.of(completed(key, own.get(), stored, keptWhole(key).stream().toList()));
+        : Optional.of(
+            completed(key, own.get(), stored, copies(key).read(Kind.WHOLE).stream().toList()));
   }
 
   /** Returns the self-signed packets of the coordinator's copy and of this requester's. */
   private Optional<Octets> selfSigned(SigningKey key, Optional<Octets> stored)
       throws IOException, InterruptedException {
-    Optional<Octets> kept = kept(key);
+    Optional<Octets> kept = copies(key).read(Kind.SELF_SIGNED);
     if (kept.isPresent() && !kept.equals(stored) && !isRebuilt(key, kept.get(), stored)) {
       if (proves(key, kept.get())) {
         try {
@@ -197,13 +195,12 @@ public record KeyCertificates(RingAccess access) {
         stored.map(one -> withSignedCopy(access.ring(), key, selfSigned, one)).orElse(selfSigned);
     Octets whole = shared;
     for (Octets copy : trusted.reversed()) {
-      whole = joined(key, copy, whole);
+      whole = copy.equals(whole) ? whole : joined(key, copy, whole);
     }
-    Optional<Path> file = writable().map(own -> wholeFile(own, key.publicKey()));
-    if (file.isPresent() && whole.equals(selfSigned)) {
-      Files.deleteIfExists(file.get());
-    } else if (file.isPresent() && !keptWhole(key).equals(Optional.of(whole))) {
-      write(file.get(), whole);
+    if (!whole.equals(selfSigned)) {
+      copies(key).write(Kind.WHOLE, whole);
+    } else if (!trusted.isEmpty()) {
+      copies(key).delete(Kind.WHOLE);
     }
     if (!whole.equals(shared) && !joined(key, shared, whole).equals(shared)) {
       Optional<Octets> upload = SignedCopy.upload(access, holding(key, whole));
@@ -272,7 +269,8 @@ public record KeyCertificates(RingAccess access) {
 
   /** Adds this requester's copy, unless that gives the key another identity. */
   private OpenPgpCertificate withKept(SigningKey key, OpenPgpCertificate given) throws IOException {
-    return kept(key)
+    return copies(key)
+        .read(Kind.SELF_SIGNED)
         .filter(own -> proves(key, own) && given.find(placeOf(key, own).fingerprint()).isPresent())
         .map(own -> holding(key, own))
         .filter(own -> own.primary().fingerprint().equals(given.primary().fingerprint()))
@@ -374,7 +372,9 @@ public record KeyCertificates(RingAccess access) {
     SigningKey key = access.key(name);
     Sent sent = send(key, file, replace);
     List<Octets> trusted =
-        replace ? List.of(file) : Stream.concat(Stream.of(file), keptWhole(key).stream()).toList();
+        replace
+            ? List.of(file)
+            : Stream.concat(Stream.of(file), copies(key).read(Kind.WHOLE).stream()).toList();
     return completed(key, sent.selfSigned(), Optional.of(sent.answer()), trusted);
   }
 
@@ -400,65 +400,20 @@ public record KeyCertificates(RingAccess access) {
 
   /** Keeps a certificate for a key that is not in the ring yet. {@link #get} sends it later. */
   public static void keep(Path clientConf, PublicKey key, Octets certificate) throws IOException {
-    Path directory = clientConf.toAbsolutePath().resolveSibling("");
-    write(wholeFile(directory, key), certificate);
-    write(file(directory, key), certificate);
+    var copies = new KeptCopies(Optional.of(clientConf.toAbsolutePath().resolveSibling("")), key);
+    copies.write(Kind.WHOLE, certificate);
+    copies.write(Kind.SELF_SIGNED, certificate);
   }
 
   /** Rebuilds the key's certificate from a file that may hold anything else, and keeps it. */
   private Octets checked(SigningKey key, Octets file) throws IOException {
     Octets certificate = canonical(key, file);
-    Optional<Path> writable = writable();
-    if (writable.isPresent() && !kept(key).equals(Optional.of(certificate))) {
-      write(file(writable.get(), key.publicKey()), certificate);
-    }
+    copies(key).write(Kind.SELF_SIGNED, certificate);
     return certificate;
   }
 
-  private Optional<Path> writable() {
-    return access.directory().filter(Files::isWritable);
-  }
-
-  private Optional<Octets> kept(SigningKey key) throws IOException {
-    return content(access.directory().map(own -> file(own, key.publicKey())));
-  }
-
-  private Optional<Octets> keptWhole(SigningKey key) throws IOException {
-    return content(access.directory().map(own -> wholeFile(own, key.publicKey())));
-  }
-
-  private static Optional<Octets> content(Optional<Path> file) throws IOException {
-    try {
-      return file.isEmpty()
-          ? Optional.empty()
-          : Optional.of(Octets.of(Files.readAllBytes(file.get())));
-    } catch (NoSuchFileException none) {
-      return Optional.empty();
-    }
-  }
-
-  /**
-   * Replaces a file atomically. The temporary file has a unique name, because several commands may
-   * write at once.
-   */
-  private static void write(Path file, Octets certificate) throws IOException {
-    Path temporary = Files.createTempFile(file.resolveSibling(""), "openpgp-", ".new");
-    Files.write(temporary, certificate.toByteArray(), StandardOpenOption.SYNC);
-    DurableFiles.move(temporary, file);
-  }
-
-  /** Returns the file in which a requester with this directory keeps a key's certificate. */
-  public static Path file(Path directory, PublicKey key) {
-    return directory.resolve("openpgp-" + Octets.of(key.getEncoded()).sha256().hex() + ".pgp");
-  }
-
-  /**
-   * Returns the file for a certificate that has more than its self-signed packets. It is a second
-   * file, because early releases wrote a coordinator's answer into the first unchecked.
-   */
-  private static Path wholeFile(Path directory, PublicKey key) {
-    return directory.resolve(
-        "openpgp-" + Octets.of(key.getEncoded()).sha256().hex() + "-whole.pgp");
+  private KeptCopies copies(SigningKey key) {
+    return new KeptCopies(access.directory(), key.publicKey());
   }
 
   private static String path(String key) {

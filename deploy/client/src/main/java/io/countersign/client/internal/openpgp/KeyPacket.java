@@ -174,9 +174,11 @@ record KeyPacket(int tag, Octets body, Octets header) {
    * for any other packet.
    */
   Optional<PGPPublicKey> key() {
-    return tag == PacketTags.PUBLIC_SUBKEY
-        ? readableKey().or(this::opaqueSubkey)
-        : tag == PacketTags.PUBLIC_KEY ? readableKey() : Optional.empty();
+    return switch (tag) {
+      case PacketTags.PUBLIC_KEY -> readableKey();
+      case PacketTags.PUBLIC_SUBKEY -> readableKey().or(this::opaqueSubkey);
+      default -> Optional.empty();
+    };
   }
 
   /**

@@ -47,8 +47,8 @@ final class LocalPackets {
   }
 
   /**
-   * Reads the subpackets of a signature of any algorithm, which the library would refuse. Only the
-   * hashed area counts, because anybody can change the other. A key's revocation is never local.
+   * Reads the subpackets of a signature of any algorithm, which the library would refuse. The
+   * revocation of a key or subkey is never local.
    */
   private static boolean isLocal(KeyPacket packet, boolean revoked) {
     if (packet.tag() != PacketTags.SIGNATURE) {
@@ -64,21 +64,30 @@ final class LocalPackets {
         return false;
       }
       in.position(4); // After the two algorithms.
-      ByteBuffer area = take(in, version == 6 ? in.getInt() : in.getChar());
-      while (area.hasRemaining()) {
-        ByteBuffer subpacket = take(area, subpacketLength(area));
-        int kind = subpacket.get() & 0x7f;
-        if ((kind == SignatureSubpacketTags.EXPORTABLE && subpacket.get() == 0)
-            || (kind == REVOCATION_KEY && !revoked && (subpacket.get() & SENSITIVE) != 0)) {
-          return true;
-        }
-      }
-      return false;
+      // As in gpg, a mark counts in the hashed area, and in the unhashed one that follows it.
+      ByteBuffer hashed = area(in, version);
+      return hasMark(hashed, revoked) || hasMark(area(in, version), revoked);
     } catch (BufferUnderflowException
         | IndexOutOfBoundsException
         | IllegalArgumentException malformed) {
       return false;
     }
+  }
+
+  private static ByteBuffer area(ByteBuffer in, int version) {
+    return take(in, version == 6 ? in.getInt() : in.getChar());
+  }
+
+  private static boolean hasMark(ByteBuffer area, boolean revoked) {
+    while (area.hasRemaining()) {
+      ByteBuffer subpacket = take(area, subpacketLength(area));
+      int kind = subpacket.get() & 0x7f;
+      if ((kind == SignatureSubpacketTags.EXPORTABLE && subpacket.get() == 0)
+          || (kind == REVOCATION_KEY && !revoked && (subpacket.get() & SENSITIVE) != 0)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static int subpacketLength(ByteBuffer in) {

@@ -1,5 +1,6 @@
 package io.countersign.client.internal.openpgp;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,7 +31,8 @@ public record Sha1Signatures(OpenPgpCertificate certificate) {
     List<String> all = new ArrayList<>();
     if (Stream.concat(
             certificate.primary().binding().stream(),
-            certificate.userIds().stream().map(OpenPgpCertificate.UserId::certification))
+            certificate.userIds(Instant.now()).stream()
+                .map(OpenPgpCertificate.UserId::certification))
         .anyMatch(SelfSignatures::usesSha1)) {
       all.add(
           WARNING.formatted(

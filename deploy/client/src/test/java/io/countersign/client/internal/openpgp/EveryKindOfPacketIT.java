@@ -224,6 +224,7 @@ class EveryKindOfPacketIT {
     KeyStatement photo = said(edits.expire(key.primary(), NEVER).getLast());
     KeyStatement binding = said(edits.expire(key.keys().get(1), NEVER).getFirst());
 
+    assertThat(edits.unmanageableSubkeys()).containsExactly(key.keys().get(2));
     assertThat(photo.isPhoto()).isTrue();
     assertThat(photo.unusual()).isEmpty();
     assertThat(binding.target().fingerprint()).isEqualTo(key.keys().get(1).fingerprint());

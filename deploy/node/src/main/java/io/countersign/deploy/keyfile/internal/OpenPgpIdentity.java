@@ -1,8 +1,11 @@
 package io.countersign.deploy.keyfile.internal;
 
+import io.countersign.client.internal.openpgp.CertificateEdits;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
 import io.countersign.client.internal.openpgp.Sha1Signatures;
+import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.security.PublicKey;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,6 +41,14 @@ public record OpenPgpIdentity(Octets certificate, String fingerprint) {
     key.lapse(now)
         .ifPresent(lapse -> remarks.add("warning: it " + lapse + ". Extend it before it signs"));
     remarks.addAll(new Sha1Signatures(whole).warnings());
+    if (key.isPrimary() && KeyType.of(key()) == KeyType.ED25519) {
+      for (var subkey :
+          new CertificateEdits(whole, SignatureAlgorithm.ED25519, now).unmanageableSubkeys()) {
+        remarks.add(
+            "warning: the ring cannot extend or revoke subkey %s (%s), which is too large to show to an Ed25519 key's approvers: keep the old secret key offline for that"
+                .formatted(subkey.fingerprint(), subkey.algorithm()));
+      }
+    }
     return remarks;
   }
 }
