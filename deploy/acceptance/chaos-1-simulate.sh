@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Issue 7, item 1: whole rings on virtual time, each seed another; then protocol bugs are planted, and found within 1,000 seeds each.
+# Simulates a whole ring on virtual time for each seed. It then plants protocol bugs, each of which must be found within 1,000 seeds.
 # SEEDS runs of machines and of people, RESHARES of resharing, and LIVES. FULL=1: 18,000 + 1,000 + 1,000 + 5,000.
 . "$(dirname "$0")/lib.sh"
 if [ "${FULL:-}" = 1 ]; then

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Issue 7, item 2: faults of a ring of real processes while documents are signed, and an independent judge. Short: one drill of MINUTES=1.
+# Runs the chaos drill: it injects faults into a ring of real processes while documents are signed. By default, one drill of MINUTES=1.
 # All nodes are on loopback; APART=1 gives each a network and a disk of its own, with the faults that need them: as root, and on a machine
 # that may fail, for one was restarted while this ran, of which the cause is not known.
 # FULL=1: one drill of a 2-of-4 ring, until DOCUMENTS=3000 were signed under FAULTS=300, among them every kind of change and restore.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The test and the pom of docs/develop/testkit.md pass as a Maven project outside the checkout, and fail as the page says.
+# The project docs/examples/testkit passes outside the checkout, and fails as docs/develop/java-client.md says.
 #
 # The built jars go into a temporary repository. Its other groups are links into the user's, which so gets none of our snapshots.
 # MAVEN_REPOSITORY names the user's, if it is not in ~/.m2.
@@ -14,10 +14,9 @@ cd "$work"
 fail() { echo "$1" >&2 && exit 1; }
 # Prints the text of a pom's elements with this name and indentation.
 element() { sed -n "s,^$1\(.*\)</.*,\1,p" "$2/pom.xml"; }
-block() { awk -v start="\`\`\`$1" '/^```/ { on = ($0 == start); next } on' "$root/deploy/docs/develop/testkit.md"; }
 run_tests() { mvn --batch-mode --no-transfer-progress "-Dmaven.repo.local=$work/repository" test >maven.log 2>&1; }
 
-mkdir -p repository/io/countersign project/src/test/java
+mkdir -p repository/io/countersign
 for group in "$cache"/* "$cache"/io/*; do
   link=repository/${group#"$cache"/}
   [ -e "$link" ] || ln -s "$group" "$link"
@@ -31,10 +30,9 @@ for module in . $(element '    <module>' "$root"); do
     fail "the jars are not built: run 'mvn package -DskipTests'"
 done
 
+cp -r "$root/deploy/docs/examples/testkit" project
 cd project
 example=src/test/java/LoseADeviceTest.java
-block xml >pom.xml
-block java >"$example"
 if ! run_tests || ! grep 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0$' maven.log; then
   cat maven.log
   fail "the example does not pass"

@@ -6,6 +6,10 @@
 #   code       the same for CMS, with RSA
 #   main       plain signatures, as in theft.md; it is unlocked after each start
 #   ca, unwrap-main   for a certificate authority and a crypto service
+#
+# It has three coordinators. A check that sets coordinators=1 gets the same ring with one, from another snapshot.
+# A command from a guide or a cure runs in a process and terminal of its own. The commands with which a check watches the ring, uses its
+# keys or approves run in one long-lived JVM on each person's host.
 for part in hosts-snapshot sites-typed sites-quick sites-softhsm sites-backups sites-release sites-recommended; do
   # shellcheck source=/dev/null
   . "$(dirname "${BASH_SOURCE[0]}")/$part.sh"

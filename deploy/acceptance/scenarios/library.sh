@@ -1,5 +1,14 @@
 # shellcheck shell=bash disable=SC2034 # The variables are for the steps.
 # The library of the scenarios and of the checks beside them. It adds to lib.sh, which has fail, expect, until_true and the clean-up.
+#
+# Starting Java costs more than most commands do, so the scenarios take three shortcuts:
+# - Most commands run in one long-lived JVM, CommandServer. COLD=1 starts a process for each instead.
+# - The ring runs with --one-process where no step needs a node's own process. If a step does, for example to send it a signal, call
+#   own_process before the node starts, or separate to restart it alone. After the last such step, no_own_process makes its later starts
+#   cheaper.
+# - The cards of the busiest approvers are encrypted again at Argon2id's lowest cost.
+#
+# LIMIT=SECONDS changes how long a step waits for the ring.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 scenarios=$root/deploy/acceptance/scenarios

@@ -186,13 +186,13 @@ class ManualIT {
   }
 
   @Test
-  void theTestKitPageShowsTheExampleThatIsTested() throws IOException {
-    String source = Files.readString(files("LoseADeviceTest\\.java").get(0));
-    String example = source.substring(source.indexOf("import "));
+  void theTestKitsExampleIsTheOneThatIsTested() throws IOException {
+    String source =
+        Files.readString(
+            ROOT.resolve("deploy/src/test/java/io/countersign/deploy/manual/LoseADeviceTest.java"));
 
-    assertThat(Files.readString(DOCS.resolve("develop/testkit.md")))
-        .withFailMessage("copy LoseADeviceTest into develop/testkit.md")
-        .contains("```java\n" + example + "```\n");
+    assertThat(DOCS.resolve("examples/testkit/src/test/java/LoseADeviceTest.java"))
+        .hasContent(source.substring(source.indexOf("import ")));
   }
 
   private static Set<String> all(String regex, String text) {

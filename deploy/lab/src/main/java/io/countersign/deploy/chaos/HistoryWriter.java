@@ -15,8 +15,8 @@ import java.util.Map;
 
 /**
  * Writes the history for the judge: one JSON line for each action of a client, approver or nemesis,
- * with documents and signatures in files beside it. See docs/develop/chaos-testing.md#the-judge.
- * Thread-safe.
+ * with documents and signatures in files beside it. The package {@link io.countersign.deploy.judge}
+ * describes the format. Thread-safe.
  */
 final class HistoryWriter implements AutoCloseable {
   private final Path folder;

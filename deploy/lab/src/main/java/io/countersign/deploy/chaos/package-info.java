@@ -1,7 +1,7 @@
 /**
  * The chaos drill: a temporary ring of real processes that serves clients and approvers while
  * faults are injected. The history goes to {@link io.countersign.deploy.judge}, which trusts none
- * of the classes here. See docs/develop/chaos-testing.md.
+ * of the classes here. See docs/develop/testing.md#the-chaos-drill.
  *
  * <ul>
  *   <li>{@code ChaosDrill} is the entry point and takes {@code Settings}.
@@ -13,6 +13,12 @@
  *   <li>{@code MemberChanges}, {@code ShareChanges} and {@code Restores} are the faults that the
  *       {@code Operator} brings about with the product's commands.
  * </ul>
+ *
+ * <p>Every signature needs a person's decision, and about 15 in 100 requests meet a withdrawal or
+ * refusal.
+ *
+ * <p>A coordinator counts as harmed until it could take over, and all have stored that it votes. A
+ * lost disk, a device that is left out and a raised threshold each count as one harmed device.
  */
 @NullMarked
 package io.countersign.deploy.chaos;

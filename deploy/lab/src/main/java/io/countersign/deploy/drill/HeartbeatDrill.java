@@ -17,6 +17,20 @@ import java.util.function.Consumer;
 /**
  * Tests the heartbeat guarantee (I5) on real processes: how soon devices disarm and erase after
  * losing their heartbeats, whether packet loss disarms them, and how much CPU the guard uses.
+ *
+ * <p>It kills the heartbeat sources of a device that uses its share continuously, and watches its
+ * log and disk. The device must disarm after 1.2 to 1.6 s, and erase after 3.5 to 6 s, with a
+ * heartbeat every 300 ms. A trial fails if it:
+ *
+ * <ul>
+ *   <li>uses a share more than 100 ms past its limit;
+ *   <li>disarms or erases over 1 s late;
+ *   <li>erases over 1 s early, or while heartbeats arrive.
+ * </ul>
+ *
+ * <p>After a stop or restart, lateness counts from when the process runs again, and the erase limit
+ * moves by the pause, with 2 s of tolerance. If a device erases before it ever arms, the machine
+ * was too busy, and the trial is repeated.
  */
 public final class HeartbeatDrill {
   /** The limit on an idle device's guard, in percent of one core. */

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 
 /**
  * The parsed history of a chaos drill: the actions of clients, approvers and the nemesis. The
- * format is described in docs/develop/chaos-testing.md#the-judge.
+ * format is described in the comment of this package.
  */
 final class History {
   final Map<String, RequestHistory> requests = new LinkedHashMap<>();

@@ -12,6 +12,10 @@ import java.util.Map;
 /**
  * Checks what ties an entry of a batch to the slice that signed it. The history knows the entry.
  * The logs know the slice's request, and list its entries in lines.
+ *
+ * <p>Each entry is judged as a request of its own, and is also compared with the batch's list and
+ * with each signer's {@code vote} and {@code release}. The history must have the signatures of all
+ * entries, because the log has one hash of them together.
  */
 final class Slices {
   private final Path folder;

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * One deterministic history of a ring of people. The seed draws requests, decisions, changes of
  * membership, replays and restarts, and {@link PeopleChecker} judges every result. At the end, a
  * request that everybody approves must be signed (I6).
+ *
+ * <p>Four people approve, withdraw and veto, while members, cards, quorums and chaining change. A
+ * dishonest coordinator replays every approval ever signed.
  */
 public final class PeopleSimulation {
   private static final int EVENTS = 70;

@@ -49,6 +49,11 @@ import org.jspecify.annotations.Nullable;
  * One resharing of a whole ring under signing load, from the order to the destruction of the old
  * shares. It meets either the faults of a seed, or one {@code kill -9} at a chosen persisted step.
  * {@link ReshareChecker} judges it.
+ *
+ * <p>A 3-of-4 ring refreshes its keys, or changes their threshold and devices, while clients sign.
+ * Besides the usual faults, a device may miss the run, deal a wrong sub-share, or return from a
+ * copy or backup. The order must complete, every request must be signed, and no unrevoked device
+ * may keep an old or uncommitted share.
  */
 public final class ReshareSimulation {
   private static final Duration WARM_UP = Duration.ofSeconds(3);

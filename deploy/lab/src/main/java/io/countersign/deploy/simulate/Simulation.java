@@ -24,6 +24,13 @@ import org.jspecify.annotations.Nullable;
  * One deterministic run of a whole ring. Clients request signatures while the {@link Nemesis}
  * injects faults; then all faults end, and every accepted request must be signed soon (I6). Some
  * runs continue with a site-wide outage, after which the ring must sign again (I9).
+ *
+ * <p>The ring signs while messages are lost, delayed, repeated and reordered, disks fill, clocks
+ * move, nodes die in mid-write, and a device or second coordinator lies. Nodes also move to other
+ * hosts or return from old copies, and the site is switched off for days, or until all cards have
+ * expired.
+ *
+ * <p>The invariants I2 and I4 to I7 are checked after every message.
  */
 public final class Simulation {
   private static final Duration LOOK = Duration.ofSeconds(1);

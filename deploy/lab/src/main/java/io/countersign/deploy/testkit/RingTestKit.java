@@ -23,6 +23,9 @@ import java.util.function.Consumer;
  * <p>The nodes are {@code coordinator}, the devices {@code device-1} to {@code device-N}, and their
  * approvers' nodes {@code agents-1} to {@code agents-N}, which approve everything. Another name
  * causes an {@link IllegalArgumentException}. <b>All keys are published and protect nothing.</b>
+ *
+ * <p>Each ring needs its own directory and its own kit, in which a test's actors and probes can run
+ * too.
  */
 public final class RingTestKit {
   /** A message between the coordinator and another node. A later release may add steps. */
@@ -55,7 +58,8 @@ public final class RingTestKit {
 
   /**
    * Returns the configuration of an actor system that can run one ring, for {@code
-   * ConfigFactory.parseMap}.
+   * ConfigFactory.parseMap}. It sets the persistence plugins and the list {@code akka.extensions};
+   * keep them if you add configuration.
    *
    * @param directory a new or empty directory for the ring's files
    */
@@ -64,7 +68,8 @@ public final class RingTestKit {
   }
 
   /**
-   * Starts a ring in the actor system that has this directory's {@link #settings}.
+   * Starts a ring in the actor system that has this directory's {@link #settings}. It has one RSA
+   * key for documents.
    *
    * @param threshold how many devices make a signature, at least 2
    * @param devices how many there are, at most 7
@@ -112,7 +117,10 @@ public final class RingTestKit {
     network.stop(node);
   }
 
-  /** Drops all messages between a node and the other nodes. The node keeps running. */
+  /**
+   * Drops all messages between a node and the other nodes. The node keeps running, and the test
+   * still reaches a coordinator that is cut off.
+   */
   public void cut(String node) {
     network.cut(node);
   }
@@ -126,9 +134,10 @@ public final class RingTestKit {
    * Runs an action once, when a message of this step is next under way. If the action stops or cuts
    * off either end, the message is lost. Actions for one step take one message each, in order.
    *
-   * @param action gets the name of the device or approvers' node. It runs on another thread, and no
-   *     message is delivered meanwhile, so it must not wait for a signature
-   * @return that name, once the action has run
+   * @param action gets the name of the device or approvers' node, which can differ between runs,
+   *     and may harm any node. It runs on another thread, and no message is delivered meanwhile, so
+   *     it must not wait for a signature
+   * @return that name, once the action has run. Wait for it before you bring the node back
    */
   public Future<String> at(Step step, Consumer<String> action) {
     return network.at(step, action);

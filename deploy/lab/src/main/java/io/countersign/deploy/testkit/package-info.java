@@ -1,6 +1,6 @@
 /**
  * A ring for users' own tests of node loss. {@link RingTestKit} is its only public class. See
- * docs/develop/testkit.md.
+ * docs/develop/java-client.md#test-the-loss-of-a-node.
  */
 @NullMarked
 package io.countersign.deploy.testkit;

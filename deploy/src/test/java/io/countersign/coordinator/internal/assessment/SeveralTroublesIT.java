@@ -13,7 +13,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Follows the advice for every set of up to three troubles, in a ring with all protections. */
+/**
+ * Follows the advice for every set of up to three troubles, in a ring with all protections.
+ *
+ * <p>It uses a model of three sites, with HSMs and a backup store, which has real records and no
+ * nodes. An operator does all that {@code status} prints. Every step of the plan must be accepted,
+ * and none may lose a key or refresh it while the store fails. In the end no finding may be left,
+ * every device must have an HSM, and every node a renewing backup. When a cure gets a new command
+ * or condition, add it to {@code SiteCommands} or {@code LiteralOperator}.
+ */
 class SeveralTroublesIT {
   private static final SiteRecords RECORDS = new SiteRecords();
   private static final List<Trouble> ALL_HOSTS =

@@ -23,6 +23,26 @@ import java.util.stream.Stream;
  * among the approvals and the devices' unlock verdicts, and meet {@link BatchTroubles}. The late
  * entry is submitted alone, long afterwards. If the ring signs it without asking anybody again, the
  * early entries had all that they needed, so they must end too (I6).
+ *
+ * <p>A simulated batch has three entries. Two are early, and go in one slice. If the slice is
+ * refused, they are sent alone. A life whose document key has {@code unlock = request} ends with
+ * such a batch.
+ *
+ * <p>In a life with faults, a device or the coordinator dies during the slice, and a second program
+ * keeps asking for an entry while the node recovers. The hostile coordinator presents the batch's
+ * approvals with a slice in which one document is changed. The simulator checks that:
+ *
+ * <ul>
+ *   <li>a device votes only for the documents that the approved batch lists in those slots;
+ *   <li>it logs each entry before it uses its share, and sends one value for each;
+ *   <li>it commits to no nonce twice, within a slice or across restarts;
+ *   <li>the coordinator releases one request's signature for each slot, and each signature
+ *       verifies;
+ *   <li>no entry hangs while a later one is signed.
+ * </ul>
+ *
+ * <p>The HTTP layer is not simulated, so no slice is refused for a device's build, and no entry is
+ * looked up in the history.
  */
 final class BatchSigning {
   private static final int EARLY_ENTRIES = 2;

@@ -19,6 +19,34 @@ import java.util.stream.Stream;
  * The script of a {@link Life}, a simulated history of a ring, as drawn from a seed. The choices
  * within each event are drawn when it happens.
  *
+ * <p>The ring starts as 2-of-3, 2-of-4 or 3-of-4, with three people. The seed draws about seven
+ * events: signatures, and changes of people, cards, delegations, locks and devices, including
+ * losses and restores. Most lives have faults, and odd seeds may have an Ed25519 document key. In
+ * half of them, a hostile coordinator presents outdated approvals, asks for two commits, withholds
+ * records and tries to undo revocations.
+ *
+ * <p>Three lives in four are <em>protected</em>. They have the newest records, and all of these
+ * together:
+ *
+ * <ul>
+ *   <li>The admin key has {@code unlock = request}. It has no dealer, unless libsodium is missing.
+ *       The seed may lock the document key too.
+ *   <li>The document key signs only as {@code sshsig} in one namespace, with {@code compare =
+ *       always}. People compare real files. Both coordinators also ask for another format, another
+ *       namespace, disguised bytes, and a file that differs from the people's copy.
+ *   <li>Each device has a renewing backup, whose new file replaces the last. At least one event is
+ *       a refresh or a restore.
+ *   <li>Somebody pauses signing, and people resume it after one or more other events.
+ *   <li>Half of them end with two or three troubles, none of which is cured before the next begins.
+ *       The possible troubles are a person who leaves, a pause, an unfinished refresh, and a lost
+ *       or restored device.
+ * </ul>
+ *
+ * <p>The other lives are <em>basic</em>. They start with no protection and records of version 3 to
+ * 6, and also sign CRLs and under grants. They run several times as fast, because they open fewer
+ * locks. The seeds of known faults keep their basic lives, and planted bugs are sought in basic
+ * lives. {@code LifePlanTest} checks the mix and those seeds.
+ *
  * @param shape the threshold and the number of devices at the start
  * @param version the version of the configuration records
  * @param hostile true if a hostile coordinator takes part

@@ -27,6 +27,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Sets a {@link Thief} against pauses, resumes and logs. All that the team is told must be true, or
  * name whom it trusts. Once the host is replaced, one round of approvals must let the ring sign.
+ *
+ * <p>The ring is 2-of-3, and the team runs the real logic of {@code pause}, {@code resume}, {@code
+ * audit signatures} and {@code status}. The thief forges and withholds pauses and receipts, signs
+ * in secret, purges its log, hides and disguises requests, and reports locks as lost. The attacks
+ * are scripted, so a seed chooses only the stolen device and the order of messages.
  */
 class StolenHostIT {
   private static final List<String> RESUMERS = List.of("ada", "cy");
