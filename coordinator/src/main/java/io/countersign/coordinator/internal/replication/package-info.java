@@ -2,8 +2,8 @@
  * Keeps the data of several coordinators equal, with Apache Ratis and no database server. The
  * coordinators form a Raft <em>group</em>. Its leader <em>serves</em> clients once it has taken the
  * <em>lease</em>, the right to write. {@code
- * docs/decisions/0011-coordinators-replicate-with-raft.md} gives the reasons, and says what a
- * stolen member can still do.
+ * docs/decisions/0011-coordinators-replicate-with-raft.md} gives the reasons. Raft assumes honest
+ * members: {@code docs/start/security.md} says what a stolen one can do.
  *
  * <p>The <em>log</em> is Raft's. The <em>journal</em> is the coordinator's file of events, and the
  * <em>CA database</em> its directory of named values. The ring's signed configuration

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * The one way to ask the ring and wait: submit a stored request, wait, verify, deliver, forget. A
- * feature supplies what to sign and what to do with the signature.
+ * Submits one stored request, waits, verifies and delivers the result, and then forgets the
+ * request. A feature supplies what to sign and what to do with the signature.
  *
  * <p>The request is forgotten only if it is refused, or after its result is delivered. In every
  * other case, including a crash, the same operation resumes it with its approvals (I6).
