@@ -214,7 +214,7 @@ class ManualIT {
                     && directory
                         .getFileName()
                         .toString()
-                        .matches("target|node_modules|released|\\.(?!ci$).*");
+                        .matches("target|node_modules|released|\\.(?!ci$|github$).*");
             return skipped ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
           }
 
