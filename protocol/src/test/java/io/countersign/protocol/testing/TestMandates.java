@@ -56,8 +56,13 @@ public record TestMandates(TestRing made, Instant now) {
 
   /** Returns a batch that is named as the second part of a release. */
   public Mandate inRelease(Batch.Entry... entries) {
+    return partOf(ReleasePart.Kind.RELEASE, entries);
+  }
+
+  /** Returns a batch that is named as the second part of a release or an agenda. */
+  public Mandate partOf(ReleasePart.Kind kind, Batch.Entry... entries) {
     Octets list = Batch.of(List.of(entries)).encode();
-    String name = new ReleasePart("ab".repeat(16), 2, 2, "").name();
+    String name = new ReleasePart(kind, "ab".repeat(16), 2, 2, "").name();
     Draft draft = new Draft(name, list, now.getEpochSecond() + 3600, "0".repeat(32));
     draft.purpose = Batch.PURPOSE;
     return Mandate.of(draft.sign(), list);

@@ -8,13 +8,16 @@ import io.countersign.client.ca.internal.PkiFile;
 import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.Patience;
 import io.countersign.client.internal.PendingFile;
+import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.chain.ChainTrust;
 import io.countersign.protocol.internal.text.MarkedText;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.io.Reader;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
@@ -49,6 +52,15 @@ final class OwnDrafts implements Drafts {
     return plan.finished().isPresent()
         ? Optional.empty()
         : Optional.of(plan.prepare(notes).get(0).toBeSigned());
+  }
+
+  @Override
+  public <T> T finish(
+      CaOperation<T> operation, ToBeSigned draft, Octets signature, Consumer<String> notes)
+      throws InterruptedException {
+    return operation
+        .plan()
+        .finish(List.of(new Prepared(draft)), List.of(signature.toByteArray()), notes);
   }
 
   @Override

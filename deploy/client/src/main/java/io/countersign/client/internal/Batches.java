@@ -2,6 +2,7 @@ package io.countersign.client.internal;
 
 import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
+import io.countersign.client.Outcome;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -16,6 +17,7 @@ import io.countersign.protocol.internal.policy.BatchRule;
 import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.security.PublicKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -54,6 +56,19 @@ public final class Batches {
   public record Result(Answer parent, List<Optional<Answer>> uses) {
     public boolean allSigned() {
       return uses.stream().allMatch(use -> use.filter(Answer::isSigned).isPresent());
+    }
+
+    /** Returns every entry's verified answer, or else the first one that is not signed. */
+    public Reply verified(PublicKey key, List<ToBeSigned> items) {
+      List<Answer> signed = new ArrayList<>();
+      for (int slot = 0; slot < items.size(); slot++) {
+        Reply one = Reply.verified(uses.get(slot).orElse(parent), key, items.get(slot));
+        if (!one.isDone()) {
+          return one;
+        }
+        signed.add(one.answer());
+      }
+      return new Reply(Outcome.DONE, signed);
     }
   }
 

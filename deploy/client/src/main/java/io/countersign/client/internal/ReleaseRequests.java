@@ -35,7 +35,8 @@ import java.util.stream.IntStream;
 
 /**
  * Makes and submits the batches of a release, one for each key, bound together as {@link
- * ReleasePart} says. They are stored before any is sent, and a refusal of one cancels the others.
+ * ReleasePart} says. An agenda is asked for in the same way. They are stored before any is sent,
+ * and a refusal of one cancels the others.
  */
 public final class ReleaseRequests {
   /** The time spent on one batch before the next is looked at, which may have been refused. */
@@ -45,6 +46,7 @@ public final class ReleaseRequests {
   private final Plan plan;
   private final List<Asked> batches;
   private final boolean resumed;
+  private boolean stored;
 
   /** The files of one key. A later run must have the same inputs. */
   public record Part(
@@ -57,7 +59,18 @@ public final class ReleaseRequests {
    * @param after the id of the previous round, or empty
    */
   public record Plan(
-      List<Part> parts, String after, SigningOptions options, Path folder, String prefix) {
+      ReleasePart.Kind kind,
+      List<Part> parts,
+      String after,
+      SigningOptions options,
+      Path folder,
+      String prefix) {
+    /** Plans a release of files. */
+    public Plan(
+        List<Part> parts, String after, SigningOptions options, Path folder, String prefix) {
+      this(ReleasePart.Kind.RELEASE, parts, after, options, folder, prefix);
+    }
+
     Path file(int part) {
       return folder.resolve(prefix + "-" + (part + 1));
     }
@@ -152,7 +165,10 @@ public final class ReleaseRequests {
       names.addAll(file.subject().keySet());
       for (String name : names) {
         if (!Objects.equals(now.get(name), file.subject().get(name))) {
-          throw changed(Name.printable(name) + ", or its rule,", plan);
+          throw changed(
+              Name.printable(name)
+                  + (plan.kind() == ReleasePart.Kind.RELEASE ? ", or its rule," : ""),
+              plan);
         }
       }
       SignedRequest request =
@@ -176,8 +192,8 @@ public final class ReleaseRequests {
   private static FormatException changed(String what, Plan plan) {
     return new FormatException(
         FormatException.Kind.CHANGED,
-        "%s changed since the release was asked for: restore it. To ask again, end the release with 'countersign request cancel ID', or delete %s if it is signed"
-            .formatted(what, plan.folder()));
+        "%s changed since the %s was asked for: restore it. To ask again, end the %<s with 'countersign request cancel ID', or delete %s if it is signed"
+            .formatted(what, plan.kind().word(), plan.folder()));
   }
 
   /** Makes batches that begin at their signing time, so that a re-run can make the same bytes. */
@@ -191,7 +207,8 @@ public final class ReleaseRequests {
     String id = ReleasePart.id(requests(drafts), plan.after());
     List<Asked> named = new ArrayList<>();
     for (Asked draft : drafts) {
-      String name = new ReleasePart(id, named.size() + 1, drafts.size(), plan.after()).name();
+      String name =
+          new ReleasePart(plan.kind(), id, named.size() + 1, drafts.size(), plan.after()).name();
       named.add(batch(access, plan, draft.key(), draft.items(), name, time));
     }
     return named;
@@ -200,19 +217,33 @@ public final class ReleaseRequests {
   private static Asked batch(
       RingAccess access, Plan plan, String key, List<Prepared> items, String name, long time) {
     List<ToBeSigned> entries = items.stream().map(Prepared::toBeSigned).toList();
-    Octets list = Batches.releaseList(entries, access.takesSubjects());
-    if (list.length() > Mandate.MAX_BYTES) {
-      throw new FormatException(
-          "the batch for key "
-              + key
-              + " exceeds 1 MiB: move some files to another list; "
-              + Batches.room(entries.size(), list.length()));
-    }
+    Octets list = list(plan.kind(), key, entries, access.takesSubjects());
     ToBeSigned bytes =
         ToBeSigned.of(name, Batch.PURPOSE, entries.get(0).algorithm(), list.toByteArray());
     SignedRequest request = access.pending().create(access.spec(key, bytes, plan.options()), time);
     Batches.requireBatchRule(request, list, entries);
     return new Asked(request, items);
+  }
+
+  /**
+   * Returns the list of a key's batch.
+   *
+   * @throws FormatException if it is too long
+   */
+  public static Octets list(
+      ReleasePart.Kind kind, String key, List<ToBeSigned> entries, boolean subjects) {
+    Octets list = Batches.releaseList(entries, subjects);
+    if (list.length() > Mandate.MAX_BYTES) {
+      throw new FormatException(
+          "the batch for key %s exceeds 1 MiB: move some %s; %s"
+              .formatted(
+                  key,
+                  kind == ReleasePart.Kind.RELEASE
+                      ? "files to another list"
+                      : "keys to a second agenda",
+                  Batches.room(entries.size(), list.length())));
+    }
+    return list;
   }
 
   /** Finds the run's release of the same files, unless it has expired or was cancelled. */
@@ -301,7 +332,7 @@ public final class ReleaseRequests {
 
   /** Writes the first part last, because its file tells that the release is stored. */
   private void store() throws IOException {
-    if (Files.exists(plan.file(0)) && resumed) {
+    if (Files.exists(plan.file(0)) && (resumed || stored)) {
       return;
     }
     Files.createDirectories(plan.folder());
@@ -313,6 +344,7 @@ public final class ReleaseRequests {
       Map<String, String> inputs = plan.parts().get(i).inputs().byName();
       new PendingFile(inputs, batch.request().jws().text(), batch.items()).create(plan.file(i));
     }
+    stored = true;
   }
 
   private List<Answer> submit(Deadline end) throws IOException, InterruptedException {
@@ -352,6 +384,14 @@ public final class ReleaseRequests {
 
   private static boolean isApproved(Answer batch) {
     return Submitter.isApproved(batch) || batch.status().state().equals("completed");
+  }
+
+  /** Cancels the batches that are still open, and removes the pending files. */
+  public void withdraw() throws IOException, InterruptedException {
+    for (Asked batch : batches) {
+      cancel(access, access.submitter().find(batch.request().id().hex()).stream().toList());
+    }
+    forget();
   }
 
   /** Removes the pending files, and their directory if it holds nothing else. */

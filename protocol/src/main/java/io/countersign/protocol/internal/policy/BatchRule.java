@@ -16,7 +16,8 @@ import java.util.stream.IntStream;
  * Keeps CSRs and signatures over OpenPGP keys out of releases, and out of batches that also sign
  * files. Approvers check files by comparing them with their own copies. That cannot confirm a
  * statement about a key, so an approval of files must not cover one. The console's {@code
- * core/batch-rule.js} decides the same.
+ * core/batch-rule.js} decides the same. A batch of a meeting's agenda, whose holders compare no
+ * files, may in turn hold only signatures over keys, and CRLs.
  *
  * <p>Coordinator and approvers check a batch's list. A device checks each entry that it signs,
  * because only then are its bytes known. Stored evidence is not checked.
@@ -27,7 +28,10 @@ public final class BatchRule {
   /** Returns why a batch must not be approved, naming its first entry that breaks the rule. */
   public static Optional<String> objection(Mandate batch) {
     return IntStream.range(0, batch.entries().size())
-        .filter(slot -> isListedAsAboutKey(batch, slot))
+        .filter(slot ->
+            ReleasePart.isAgenda(batch.parent().request())
+                ? isForeignToAgenda(batch, slot)
+                : isListedAsAboutKey(batch, slot))
         .boxed()
         .findFirst()
         .flatMap(slot -> objection(batch, slot));
@@ -39,11 +43,12 @@ public final class BatchRule {
    * @throws EvidenceException {@code mandate:purpose}
    */
   public static void require(Mandate batch, int slot, Optional<Octets> content) {
-    if (!bytesAreAboutKey(batch.entries().get(slot), content)) {
+    boolean foreign = isForeignToAgenda(batch, slot);
+    if (!foreign && !bytesAreAboutKey(batch.entries().get(slot), content)) {
       return;
     }
     Optional<String> objection =
-        isListedAsAboutKey(batch, slot)
+        foreign || isListedAsAboutKey(batch, slot)
             ? objection(batch, slot)
             : Optional.of(
                 describe(batch, slot)
@@ -84,7 +89,18 @@ public final class BatchRule {
     return OwnRequests.isCsr(request) || isKeySignature(request, content);
   }
 
+  private static boolean isForeignToAgenda(Mandate batch, int slot) {
+    return ReleasePart.isAgenda(batch.parent().request())
+        && RequestKind.of(batch.entries().get(slot)) != RequestKind.CRL
+        && !isKeySignature(batch, slot);
+  }
+
   private static Optional<String> objection(Mandate batch, int slot) {
+    if (isForeignToAgenda(batch, slot)) {
+      return Optional.of(
+          "entry %d, '%s', is neither a signature over an OpenPGP key nor a CRL, so it cannot be part of an agenda"
+              .formatted(slot + 1, batch.entries().get(slot).name()));
+    }
     return isForFiles(batch)
         ? Optional.of(
             "%s, which cannot %s: ask for it in a request of its own"
@@ -104,7 +120,9 @@ public final class BatchRule {
   }
 
   private static boolean isInRelease(Mandate batch) {
-    return ReleasePart.of(batch.parent().request()).isPresent();
+    return ReleasePart.of(batch.parent().request())
+        .filter(part -> part.kind() == ReleasePart.Kind.RELEASE)
+        .isPresent();
   }
 
   /** Returns an entry's bytes, if the batch's list has them and not only their digest. */

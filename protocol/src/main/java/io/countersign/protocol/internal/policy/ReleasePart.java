@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -18,19 +19,43 @@ import java.util.regex.Pattern;
 
 /**
  * The place of a batch in a release, which has one batch for each key. The batch's signed name
- * states it, so a device needs no other batch. It is a claim until {@link #whole} accepts it.
+ * states it, so a device needs no other batch. It is a claim until {@link #whole} accepts it. The
+ * batches of a meeting's agenda are joined in the same way.
  *
  * @param release the id, a hash over all of the batches
  * @param position from 1 to {@code count}
  * @param after the id of the release that the requester names as the previous round, or empty
  */
-public record ReleasePart(String release, int position, int count, String after) {
+public record ReleasePart(Kind kind, String release, int position, int count, String after) {
   public static final int MAX_PARTS = 16;
   public static final int ID_BYTES = 16;
 
   private static final Pattern NAME =
       Pattern.compile(
-          "release ([0-9a-f]{32}) part ([1-9][0-9]?) of ([1-9][0-9]?)(?: after ([0-9a-f]{32}))?");
+          "(release|agenda) ([0-9a-f]{32}) part ([1-9][0-9]?) of ([1-9][0-9]?)(?: after ([0-9a-f]{32}))?");
+
+  /** The kinds of joined batches. {@link BatchRule} keeps their entries apart. */
+  public enum Kind {
+    /** Files. */
+    RELEASE,
+    /** Signatures over OpenPGP keys, and CRLs. */
+    AGENDA;
+
+    /** Returns the word that begins the name of each batch. */
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** Creates a place in a release of files. */
+  public ReleasePart(String release, int position, int count, String after) {
+    this(Kind.RELEASE, release, position, count, after);
+  }
+
+  /** Returns true if a request claims to be a batch of an agenda. */
+  public static boolean isAgenda(SigningRequest request) {
+    return of(request).filter(part -> part.kind == Kind.AGENDA).isPresent();
+  }
 
   /** Returns the place that a request claims, if any. */
   public static Optional<ReleasePart> of(SigningRequest request) {
@@ -45,10 +70,12 @@ public record ReleasePart(String release, int position, int count, String after)
     }
     return Optional.of(
             new ReleasePart(
-                found.group(1),
-                Integer.parseInt(found.group(2)),
+                Kind.valueOf(found.group(1).toUpperCase(Locale.ROOT)),
+                found.group(2),
                 Integer.parseInt(found.group(3)),
-                found.group(4) == null ? "" : found.group(4)))
+                Integer.parseInt(found.group(4)),
+                found.group(5) == null ? "" : found.group(5)))
+        .filter(part -> part.kind == Kind.RELEASE || part.after.isEmpty())
         .filter(part -> part.position <= part.count && part.count <= MAX_PARTS);
   }
 
@@ -100,7 +127,7 @@ public record ReleasePart(String release, int position, int count, String after)
     for (int i = 0; i < sorted.size(); i++) {
       SignedRequest one = sorted.get(i);
       check(
-          claim(one).equals(new ReleasePart(id, i + 1, stated.count, stated.after)),
+          claim(one).equals(new ReleasePart(stated.kind, id, i + 1, stated.count, stated.after)),
           "the release's id is not that of these batches");
       check(origin(one).equals(origin(first)), "the batches differ in requester, CI job or note");
     }
@@ -109,8 +136,8 @@ public record ReleasePart(String release, int position, int count, String after)
 
   /** Returns the name for the batch's request. */
   public String name() {
-    return "release %s part %s of %s%s"
-        .formatted(release, position, count, after.isEmpty() ? "" : " after " + after);
+    return "%s %s part %s of %s%s"
+        .formatted(kind.word(), release, position, count, after.isEmpty() ? "" : " after " + after);
   }
 
   private static ReleasePart claim(SignedRequest batch) {

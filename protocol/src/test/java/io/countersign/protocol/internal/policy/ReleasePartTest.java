@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.request.Batch;
+import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.testing.TestKeySignatures;
+import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ReleasePartTest {
@@ -58,6 +64,23 @@ class ReleasePartTest {
       assertThatThrownBy(() -> ReleasePart.whole(List.of(FIRST, other)))
           .hasMessageStartingWith("batch:release");
     }
+  }
+
+  @Test
+  void anAgendaHoldsSignaturesOverKeysAndNoFile() {
+    TestMandates make = new TestMandates(TestRing.shared(2, 3, 2, 2), Instant.now());
+    Batch.Entry key =
+        TestMandates.enclosing(TestKeySignatures.NAME, TestKeySignatures.ofType(0x18));
+    Mandate mixed = make.partOf(ReleasePart.Kind.AGENDA, key, TestMandates.entry("a.jar"));
+    Mandate files = make.partOf(ReleasePart.Kind.AGENDA, TestMandates.entry("a.jar"));
+
+    assertThat(BatchRule.objection(make.partOf(ReleasePart.Kind.AGENDA, key))).isEmpty();
+    assertThat(BatchRule.objection(mixed).orElseThrow())
+        .contains("entry 2", "cannot be part of an agenda");
+    assertThatThrownBy(() -> BatchRule.require(mixed, 0, key.enclosed()))
+        .hasMessageStartingWith("mandate:purpose");
+    assertThatThrownBy(() -> BatchRule.require(files, 0, Optional.empty()))
+        .hasMessageContaining("cannot be part of an agenda");
   }
 
   @Test

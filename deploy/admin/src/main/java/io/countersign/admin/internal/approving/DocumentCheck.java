@@ -10,6 +10,7 @@ import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.deploy.review.internal.changes.PolicyReview;
+import io.countersign.deploy.review.internal.documents.AgendaReview;
 import io.countersign.deploy.review.internal.documents.BatchSummary;
 import io.countersign.deploy.review.internal.documents.CopyComparison;
 import io.countersign.deploy.review.internal.documents.FileClaim;
@@ -23,6 +24,7 @@ import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
@@ -368,6 +370,9 @@ public final class DocumentCheck {
         indexes = found.indexes();
       }
       seen = seenInBatch(person.ring(), mandate, confirmed);
+      if (ReleasePart.isAgenda(request)) {
+        return ofAgenda(person, asked, mandate);
+      }
       if (summarize && RequestKind.of(request) == RequestKind.BATCH) {
         batch = Optional.of(BatchSummary.of(person.ring(), mandate, confirmed));
       }
@@ -395,6 +400,22 @@ public final class DocumentCheck {
                         + (SpokenDigest.suits(request)
                             ? SpokenDigest.ADVICE
                             : "check your own copy with --document FILE")));
+  }
+
+  /** Reviews a batch of an agenda, with the key's last CRL or certificate to compare it with. */
+  private static Review ofAgenda(Approver person, Approver.VerifiedRequest asked, Mandate batch)
+      throws InterruptedException {
+    boolean hasCrl =
+        batch.entries().stream().anyMatch(entry -> RequestKind.of(entry) == RequestKind.CRL);
+    Optional<Octets> earlier =
+        hasCrl
+            ? person.inbox().newestCrl(asked.signed().id().hex())
+            : person.inbox().openPgpCertificate(asked.signed().request().key());
+    try {
+      return AgendaReview.of(person.ring(), batch, earlier);
+    } catch (EvidenceException e) {
+      throw Approver.unsigned(e);
+    }
   }
 
   private static Mandate mandate(Approver.VerifiedRequest asked, Octets content) {

@@ -25,6 +25,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.internal.subject.NamedFile;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -272,6 +273,20 @@ public record InboxListing(
     Map<String, String> choices = new LinkedHashMap<>();
     groups().forEach(group -> choices.put(group.get(0).summary().id(), firstLine(group)));
     return choices;
+  }
+
+  /** Returns the id that selects an agenda, if that is all that waits. */
+  public Optional<String> onlyAgenda() {
+    List<List<Entry>> groups = groups();
+    return groups.stream()
+        .filter(_ -> groups.size() == 1)
+        .map(List::getFirst)
+        .filter(entry ->
+            releaseOf(entry)
+                .filter(all -> ReleasePart.isAgenda(all.parts().getFirst().request()))
+                .isPresent())
+        .map(entry -> entry.summary().id())
+        .findFirst();
   }
 
   /** Returns the list, in which the batches of a verified release are one entry. */

@@ -24,8 +24,11 @@ public final class ReleaseApproval {
       if (ReleaseDecision.hasFailed(part.view())) {
         throw new AdminException(
             Reason.REFUSED,
-            "nothing is signed: the requester must ask again, because the release's batch for key %s is %s"
-                .formatted(part.key(), Sheet.of(part.seat(), part.asked()).summary().progress()));
+            "nothing is signed: the requester must ask again, because the %s's batch for key %s is %s"
+                .formatted(
+                    batches.release().word(),
+                    part.key(),
+                    Sheet.of(part.seat(), part.asked()).summary().progress()));
       }
     }
     DocumentCheck copies = named.forRelease(batches);

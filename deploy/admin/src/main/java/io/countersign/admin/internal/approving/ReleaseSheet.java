@@ -37,7 +37,9 @@ public record ReleaseSheet(
     lines.addAll(RequestLinks.of(first).lines());
     lines.add("asked by  " + first.request().requester());
     lines.addAll(batches.get(0).linkLines());
-    lines.add("release   " + release.id() + ", verified to bind " + keys(release.keys()));
+    lines.add(
+        "%-9s %s, verified to bind %s"
+            .formatted(release.word(), release.id(), keys(release.keys())));
     lines.addAll(scopeLines());
     for (Sheet batch : batches) {
       lines.add("");

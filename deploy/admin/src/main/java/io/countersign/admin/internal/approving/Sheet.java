@@ -21,6 +21,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
 import java.util.ArrayList;
@@ -229,6 +230,10 @@ public record Sheet(
     if (kind == RequestKind.GRANT) {
       return List.of(
           "NOT COMPARED: nobody will see the documents that are signed under this grant.");
+    }
+    if (ReleasePart.isAgenda(request()) && stated() == Seen.SHOWN) {
+      return List.of(
+          "Every item is shown. Compare each fingerprint with one that its owner gave you.");
     }
     boolean batch = kind == RequestKind.BATCH;
     boolean files = batch || kind.signsFiles();

@@ -267,11 +267,14 @@ public final class ListSigning {
   }
 
   /** Orders obstacles, so that a person's refusal is reported and not a cancellation after it. */
-  private static int rank(Reply reply) {
+  public static int rank(Reply reply) {
+    if (reply.isDone()) {
+      return 4;
+    }
     if (reply.outcome() == Outcome.REFUSED) {
       return RequestOutcomes.view(reply.answer()).people().declined().isEmpty() ? 1 : 0;
     }
-    return reply.outcome() == Outcome.CANNOT_SUCCEED ? 2 : 3;
+    return reply.outcome() == Outcome.PENDING ? 3 : 2;
   }
 
   /** Has the entries of an approved batch signed, and returns the batch's state. */

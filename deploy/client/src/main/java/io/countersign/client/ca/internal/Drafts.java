@@ -9,6 +9,7 @@ import io.countersign.client.internal.Patience;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.limits.Bound;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.nio.file.Path;
@@ -73,6 +74,10 @@ public interface Drafts {
 
   /** Returns the certificate or CRL that a run would ask for; empty if the work is done already. */
   Optional<ToBeSigned> draft(CaOperation<?> operation, Consumer<String> notes)
+      throws InterruptedException;
+
+  /** Returns the result of a {@link #draft} that the ring has signed in some other request. */
+  <T> T finish(CaOperation<T> operation, ToBeSigned draft, Octets signature, Consumer<String> notes)
       throws InterruptedException;
 
   /** As {@link CertificateAuthority#open}, for a command whose calls try until its wait ends. */

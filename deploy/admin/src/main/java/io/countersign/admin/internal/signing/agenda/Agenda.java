@@ -9,8 +9,10 @@ import io.countersign.client.internal.openpgp.Expiry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A file that says what a meeting signs. Its paths start at its own directory, so that it can be
@@ -73,6 +75,20 @@ public record Agenda(
   /** Returns the directory that keeps the requests while the holders decide. */
   Path pending() {
     return Path.of(file + PendingFile.SUFFIX);
+  }
+
+  /** Returns its own file, and those that it names. */
+  Set<Path> files() {
+    Set<Path> files = new LinkedHashSet<>(List.of(file));
+    published.ifPresent(files::add);
+    for (Item item : items) {
+      if (item instanceof Bind bind) {
+        bind.from().ifPresent(files::add);
+      } else if (item instanceof Certify certify) {
+        files.add(certify.from());
+      }
+    }
+    return files;
   }
 
   /** Returns a message about one line. */

@@ -16,6 +16,7 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +53,15 @@ public record CrlFile(OutputFile file, Optional<RevocationList> published, boole
 
   public byte[] encode(RevocationList crl) {
     return der ? crl.encoded() : PkiFile.CRL.pem(crl.encoded());
+  }
+
+  /** Returns a line with a CRL's number, size and end. */
+  public static String describe(RevocationList crl) {
+    return "CRL %s, entries: %d, next update: %s"
+        .formatted(
+            crl.number(),
+            crl.entries().size(),
+            crl.nextUpdate().map(Instant::toString).orElse("none"));
   }
 
   /** Writes the ring's newest CRL of a key, and returns it. */

@@ -4,7 +4,6 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.admin.internal.signing.OpenPgpExport;
-import io.countersign.client.Outcome;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Answer;
@@ -24,7 +23,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,7 +71,7 @@ public record KeyRequests(SigningSession session, SigningOptions options, Durati
   }
 
   /** Returns the key's algorithm, after checking that its approvers could see what it signs. */
-  SignatureAlgorithm algorithm(String key) throws InterruptedException {
+  public SignatureAlgorithm algorithm(String key) throws InterruptedException {
     Ring.KeySet found = session.signingKey(key);
     if (!KeyType.of(found).signsDigest() && !session.access().takesSubjects()) {
       throw new AdminException(
@@ -84,7 +82,8 @@ public record KeyRequests(SigningSession session, SigningOptions options, Durati
     return OpenPgpExport.algorithm(found);
   }
 
-  static void requireSame(List<Prepared> stored, List<ToBeSigned> wanted) {
+  /** Fails unless a pending file holds the bytes that its inputs give now. */
+  public static void requireSame(List<Prepared> stored, List<ToBeSigned> wanted) {
     if (!stored.stream()
         .map(one -> one.toBeSigned().digest())
         .toList()
@@ -134,21 +133,8 @@ public record KeyRequests(SigningSession session, SigningOptions options, Durati
 
   private SigningOperation.Submission asBatch(String key, PreparedRequest pending) {
     List<ToBeSigned> items = pending.items().stream().map(Prepared::toBeSigned).toList();
-    return (wait, seen) -> {
-      Batches.Result batch = Batches.run(session.access(), pending.request(), items, wait, seen);
-      List<Answer> signed = new ArrayList<>();
-      for (int slot = 0; slot < items.size(); slot++) {
-        Reply one =
-            Reply.verified(
-                batch.uses().get(slot).orElse(batch.parent()),
-                session.key(key).verificationKey(),
-                items.get(slot));
-        if (!one.isDone()) {
-          return one;
-        }
-        signed.add(one.answer());
-      }
-      return new Reply(Outcome.DONE, signed);
-    };
+    return (wait, seen) ->
+        Batches.run(session.access(), pending.request(), items, wait, seen)
+            .verified(session.key(key).verificationKey(), items);
   }
 }

@@ -12,7 +12,6 @@ import io.countersign.client.internal.openpgp.CertificateEdits.Edit;
 import io.countersign.client.internal.openpgp.Expiry;
 import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
-import io.countersign.client.internal.openpgp.OutsideBackSignature;
 import io.countersign.client.internal.openpgp.OutsideSubkey;
 import io.countersign.client.internal.openpgp.Postdating;
 import io.countersign.client.internal.openpgp.Sha1Signatures;
@@ -50,7 +49,7 @@ public final class KeyUpkeep {
   private final SigningSession session;
   private final OpenPgpCertificate certificate;
   private final OpenPgpCertificate given;
-  private final byte[] input;
+  private final OwnCertificate own;
   private final String primary;
   private final SignatureAlgorithm algorithm;
   private final OutputFile target;
@@ -84,38 +83,11 @@ public final class KeyUpkeep {
     this.session = requests.session();
     this.target = target;
     this.pending = CertificateFiles.pending(target);
-    this.input = CertificateFiles.read(published);
-    Ring ring = session.ring();
-
-    List<OpenPgpCertificate> own =
-        OpenPgpCertificate.readAll(input).stream()
-            .filter(one -> holder(ring, one).isPresent())
-            .toList();
-    if (own.size() != 1) {
-      throw new FormatException(
-          own.isEmpty()
-              ? "no primary key in %s is a key of this ring: make the change where that key is, with gpg, and then run 'countersign key openpgp adopt'"
-                  .formatted(published)
-              : "%s has several of this ring's keys, %s: export only one"
-                  .formatted(
-                      published, own.stream().map(one -> one.primary().fingerprint()).toList()));
-    }
-    this.given = own.get(0);
-    this.primary = holder(ring, given).orElseThrow();
-    // A change that starts from an outdated file must not undo a later expiry or miss a user ID.
-    this.certificate =
-        CertificateFiles.stored(session, primary, given).map(given::merge).orElse(given);
+    this.own = OwnCertificate.read(session, published);
+    this.given = own.given();
+    this.primary = own.key();
+    this.certificate = own.current();
     this.algorithm = requests.algorithm(primary);
-  }
-
-  private static Optional<String> holder(Ring ring, OpenPgpCertificate certificate) {
-    return ring.keys().stream()
-        .filter(key ->
-            !key.deleted()
-                && certificate.find(key.verificationKey()).stream()
-                    .anyMatch(OpenPgpCertificate.Key::isPrimary))
-        .map(Ring.KeySet::name)
-        .findFirst();
   }
 
   public String fingerprint() {
@@ -229,34 +201,21 @@ public final class KeyUpkeep {
     if (outside.isEmpty()) {
       throw new FormatException("with --from, name the subkey by its fingerprint of 40 digits");
     }
-    PGPPublicKey own = certificate.primary().packet();
-    byte[] file =
-        from.isPresent() ? CertificateFiles.read(from.get()) : LocalGpg.export(outside.get());
-    OutsideSubkey key = OutsideSubkey.read(file, outside.get(), own);
+    SubkeySource source = SubkeySource.read(outside.get(), from, certificate);
+    OutsideSubkey key = source.key();
     // A repeated command must not ask for the card again.
     String kept = waitingState().get(BACK);
     if (kept == null) {
       edits(Instant.now()).requireBindable(key, expiry);
     }
-    byte[] back;
-    if (kept != null || !key.signs()) {
-      back = kept == null ? new byte[0] : Octets.ofHex(kept).toByteArray();
-    } else if (from.isEmpty()) {
-      back = LocalGpg.sign(key.fingerprint(), new OutsideBackSignature(own, key.packet()));
-    } else {
-      back = key.offeredBackSignature();
-    }
+    byte[] back = kept == null ? source.backSignature() : Octets.ofHex(kept).toByteArray();
     return run(
         "bind " + key.fingerprint() + " " + expiry.text(),
         Map.of(BACK, Octets.of(back).hex()),
         edits -> edits.bind(key, expiry, back),
         changed -> {
           publish(changed);
-          say(
-              from.isEmpty()
-                  ? SubkeyOffer.gpgAdvice(target.toString(), fingerprint(), key)
-                  : "send %s to the subkey's owner, for 'gpg --import', or for 'countersign key openpgp adopt' in their ring"
-                      .formatted(target));
+          say(source.advice(target.toString()));
         });
   }
 
@@ -386,21 +345,16 @@ public final class KeyUpkeep {
 
   /** Returns a change's edits, with those that make a post-dated one take effect at once. */
   private List<Edit> dated(Change change, CertificateEdits edits, boolean warn) throws IOException {
-    PGPPublicKey own = certificate.primary().packet();
-    List<Edit> all = Postdating.withCurrentCopies(change.of(edits), own, edits.now());
+    PGPPublicKey signer = certificate.primary().packet();
+    List<Edit> all = Postdating.withCurrentCopies(change.of(edits), signer, edits.now());
     if (warn) {
-      Postdating.warning(all, own, Instant.now()).ifPresent(this::say);
+      Postdating.warning(all, signer, Instant.now()).ifPresent(this::say);
     }
     return all;
   }
 
   private void publish(OpenPgpCertificate changed) throws IOException, InterruptedException {
-    CertificateFiles.publish(session, primary, changed, input, target);
-    // Extending the primary key extends no subkey, and no subkey outlasts it.
-    Instant now = Instant.now();
-    for (OpenPgpCertificate.Key key : changed.keys()) {
-      say(CertificateFiles.validity(key, now));
-    }
+    own.publish(session, changed, target);
   }
 
   private void say(String text) {

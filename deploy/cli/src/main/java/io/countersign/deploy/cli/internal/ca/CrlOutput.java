@@ -160,12 +160,7 @@ final class CrlOutput {
   }
 
   private static void describe(RevocationList crl) {
-    Console.say(
-        "CRL %s, entries: %d, next update: %s"
-            .formatted(
-                crl.number(),
-                crl.entries().size(),
-                crl.nextUpdate().map(Instant::toString).orElse("none")));
+    Console.say(CrlFile.describe(crl));
     if (crl.nextUpdate().filter(Instant.now()::isAfter).isPresent()) {
       Console.say("warning: this CRL has expired. Sign a new one with 'countersign ca crl'");
     }

@@ -9,12 +9,16 @@ import io.countersign.admin.internal.approving.PreparedApproval;
 import io.countersign.admin.internal.approving.ReleaseApproval;
 import io.countersign.admin.internal.approving.ReleaseBatches;
 import io.countersign.admin.internal.approving.ReleaseDecision;
+import io.countersign.admin.internal.approving.ReleaseSheet;
 import io.countersign.admin.internal.approving.Selection;
 import io.countersign.admin.internal.approving.ShortSheet;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RemarkConverter;
+import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.review.internal.Review;
@@ -112,12 +116,7 @@ public final class ApproveCommand implements Callable<Integer> {
     Optional<String> principal = behalf.principal();
     try (Approver person = options.open()) {
       List<String> ids =
-          requests.isEmpty()
-              ? List.of(
-                  choose(
-                      InboxListing.fetch(person, /* all= */ false, Console::say).choices(),
-                      terminal.orElseThrow()::ask))
-              : requests;
+          requests.isEmpty() ? List.of(select(person, terminal.orElseThrow())) : requests;
       int exit = ExitCode.DONE.code();
       for (String id : ids) {
         Approver one = person.again();
@@ -130,6 +129,43 @@ public final class ApproveCommand implements Callable<Integer> {
       }
       return exit;
     }
+  }
+
+  /**
+   * Shows the agenda that this machine has just asked for, and has its holder approve it as any
+   * other holder does. It prints only to standard error, and closes the card at once.
+   */
+  public static void approveOwn(
+      String request, RingOptions ring, CardOptions card, Confirmation confirmation)
+      throws IOException, InterruptedException {
+    try (Approver person =
+        Approver.over(Session.open(ring.existing()), known -> card.unlock(known, ring))) {
+      if (!(Selection.toDecide(person, request, Optional.empty())
+          instanceof ReleaseBatches batches)) {
+        throw new CommandFailure(
+            ExitCode.REMOTE,
+            "the coordinator does not give all batches of the agenda: repeat the command");
+      }
+      ReleaseApproval approval =
+          new ReleaseApproval(batches, new DocumentCheck("", /* full= */ true), Optional.empty());
+      ReleaseSheet sheet = approval.sheet();
+      sheet.lines().forEach(Console::say);
+      approval.requireShown();
+      confirmation.requireApproval(
+          person.name(),
+          sheet.lines(),
+          sheet.checkLines(),
+          sheet.confirmation(),
+          ring.isNonInteractive());
+      var _ = approval.submit(PreparedApproval.UNTIL_REQUEST_ENDS, "", Console::say);
+    }
+  }
+
+  /** Returns the request to read. The holders at a meeting need not choose its only agenda. */
+  private static String select(Approver person, Confirmation.Terminal terminal)
+      throws InterruptedException {
+    InboxListing inbox = InboxListing.fetch(person, /* all= */ false, Console::say);
+    return inbox.onlyAgenda().orElseGet(() -> choose(inbox.choices(), terminal::ask));
   }
 
   /** Offers the waiting requests by number, and returns the id of the chosen one. */

@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
 /** {@code countersign key meeting}: switches a ring of laptops on and off. */
 @Command(
     name = "meeting",
-    description = "Start or end a meeting of a ring of laptops.",
+    description = "Prepare and hold a meeting of a ring of laptops.",
+    subcommands = {AgendaCheckCommand.class, AgendaSignCommand.class},
     mixinStandardHelpOptions = true)
 public final class MeetingCommands {
   @Command(

@@ -14,6 +14,7 @@ import io.countersign.admin.internal.approving.ReleaseDecision;
 import io.countersign.admin.internal.approving.Selection;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.internal.CardLocation;
+import io.countersign.client.internal.openpgp.OpenPgpKey;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.request.ReleaseView;
@@ -52,6 +53,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Duration;
 import java.time.Instant;
@@ -567,6 +569,99 @@ class ReleaseSheetIT {
 
     Files.writeString(dist.resolve("c"), "mine");
     assertThatThrownBy(() -> prepare(second.get(0))).hasMessageContaining("your copy of c differs");
+  }
+
+  @Test
+  void anAgendaIsOneSheetMadeFromTheSignedBytes() throws Exception {
+    List<SignedRequest> parts =
+        offer(
+            agenda(
+                listing(keySignature("certify a friend", 0x18)),
+                listing(keySignature("extend", 0x28))));
+
+    assertThat(inbox())
+        .singleElement()
+        .asString()
+        .contains("Agenda: from operator", "bind 1 subkey");
+    assertThat(InboxListing.fetch(ada, false, Listener.SILENT).onlyAgenda())
+        .contains(id(parts.get(0)));
+    assertThat(readAgenda(parts.get(1)))
+        .containsSubsequence("NEW subkeys do anything WITHOUT EXPIRY", "REVOKE these subkeys")
+        .doesNotContain("friend", "extend");
+    assertThat(run("approve", "--yes", id(parts.get(1)))).isZero();
+    assertThat(approved()).containsExactly(id(parts.get(0)), id(parts.get(1)));
+  }
+
+  @Test
+  void anAgendaShowsAnUnusualSignatureWithItsWarnings() throws Exception {
+    assertThat(readAgenda(offer(agenda(listing(keySignature("extend", 0x19)))).get(0)))
+        .contains("Read this one closely", "accepts a primary key", "WARNING");
+  }
+
+  @Test
+  void noFileRidesAlongInAnAgenda() throws Exception {
+    Octets file = TestMandates.content("#!/bin/sh");
+    for (Batch.Entry rider :
+        List.of(
+            TestMandates.entry("a.jar"),
+            TestMandates.enclosing("a.sh", file),
+            TestMandates.entry(TestKeySignatures.NAME),
+            TestMandates.enclosing(TestKeySignatures.NAME, file))) {
+      List<SignedRequest> parts =
+          offer(agenda(listing(keySignature("bind", 0x18)), listing(rider)));
+
+      assertThatThrownBy(() -> readAgenda(parts.get(0))).hasMessageContaining("refuse the agenda");
+      assertThat(run("approve", "--yes", id(parts.get(0)))).isEqualTo(3);
+    }
+    assertThat(approved()).isEmpty();
+  }
+
+  @Test
+  void aBatchOfAReleaseCannotJoinAnAgenda() throws Exception {
+    TestMandates.Draft files = batch("main", "b", "two");
+    SignedRequest own = agenda(listing(keySignature("bind", 0x18)), files).get(0);
+    offer(List.of(own, named(files, files.name.replace("agenda", "release"))));
+
+    assertThat(run("approve", "--yes", id(own))).isEqualTo(6);
+    assertThat(approved()).isEmpty();
+  }
+
+  /** Returns a signature of this type over the key main and a subkey, under a name that may lie. */
+  private static Batch.Entry keySignature(String name, int type) throws IOException {
+    Instant created = Instant.parse("2020-01-01T00:00:00Z");
+    PublicKey main = RING.key("main").orElseThrow().verificationKey();
+    PublicKey code = RING.key("code").orElseThrow().verificationKey();
+    String trailer = "04%02x010800060502%08x04ff0000000c".formatted(type, created.getEpochSecond());
+    return TestMandates.enclosing(
+        "OpenPGP key signature: " + name,
+        Octets.join(
+            List.of(
+                hashed(new OpenPgpKey(main, created)),
+                hashed(new OpenPgpKey(code, created)),
+                Octets.ofHex(trailer))));
+  }
+
+  private static Octets hashed(OpenPgpKey key) throws IOException {
+    Octets body = Octets.of(key.packet().getEncodedContents());
+    return Octets.ofHex("99%04x%s".formatted(body.length(), body.hex()));
+  }
+
+  private static List<SignedRequest> agenda(TestMandates.Draft... batches) {
+    String id = ReleasePart.id(Stream.of(batches).map(TestMandates.Draft::sign).toList(), "");
+    return IntStream.range(0, batches.length)
+        .mapToObj(i ->
+            named(
+                batches[i],
+                new ReleasePart(ReleasePart.Kind.AGENDA, id, i + 1, batches.length, "").name()))
+        .toList();
+  }
+
+  private String readAgenda(SignedRequest part) throws Exception {
+    var approval =
+        new ReleaseApproval(
+            (ReleaseBatches) select(part), new DocumentCheck("", false, true), Optional.empty());
+    assertThat(approval.sheet().shortForm()).isEmpty();
+    return String.join("\n", approval.sheet().lines());
   }
 
   private static String hash(String text) {

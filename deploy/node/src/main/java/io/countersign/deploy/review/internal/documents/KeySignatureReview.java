@@ -17,10 +17,13 @@ import io.countersign.protocol.evidence.internal.request.Grant;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.security.PublicKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,6 +38,42 @@ public final class KeySignatureReview {
 
   /** How far a signature's date may lie after the start of its request without a warning. */
   private static final Duration CLOCK_SKEW = Duration.ofHours(1);
+
+  /**
+   * The key that is asked to sign.
+   *
+   * @param keys the public keys of its ring, by name
+   * @param asked when its request begins
+   * @param seal present if only the requester can read the signature
+   */
+  public record Signer(
+      String name, Map<String, PublicKey> keys, Instant asked, Optional<Seal> seal) {
+    static Signer of(Ring ring, SigningRequest request) {
+      return of(
+          ring,
+          request.key(),
+          Instant.ofEpochSecond(request.notBefore()),
+          Optional.ofNullable(request.seal()));
+    }
+
+    /** Returns the key of a ring that has this name. */
+    public static Signer of(Ring ring, String name, Instant asked, Optional<Seal> seal) {
+      Map<String, PublicKey> keys = new LinkedHashMap<>();
+      ring.keys().forEach(key -> keys.put(key.name(), key.verificationKey()));
+      return new Signer(name, keys, asked, seal);
+    }
+
+    boolean is(KeyStatement.Key key) {
+      return keys.containsKey(name) && key.is(keys.get(name));
+    }
+
+    List<String> namesOf(KeyStatement.Key key) {
+      return keys.entrySet().stream()
+          .filter(own -> key.is(own.getValue()))
+          .map(Map.Entry::getKey)
+          .toList();
+    }
+  }
 
   private KeySignatureReview() {}
 
@@ -75,27 +114,41 @@ public final class KeySignatureReview {
     if (FirstCertification.behind(ring, request, content).isPresent()) {
       return Optional.empty();
     }
-    // An Ed25519 key signs the hash of the packets, so its content is never the packets.
-    Optional<Octets> hashed =
-        KeyType.of(request.algorithm()).signsDigest()
-            ? Optional.of(content)
-            : KeySignature.behind(request);
+    Optional<Octets> hashed = hashed(request, content);
     Optional<KeyStatement> said = hashed.map(Octets::toByteArray).flatMap(KeyStatement::of);
     if (said.isPresent()) {
-      if (!said.get().unusual().isEmpty()) {
-        page.detail("all subpackets", subpackets(hashed.orElseThrow()));
-      }
-      if (said.get().time().isAfter(Instant.ofEpochSecond(request.notBefore()).plus(CLOCK_SKEW))) {
-        page.warn(
-            "it is dated in the future, and outranks what this key signs until then: ask the requester why");
-      }
-      return Optional.of(
-          isThirdParty(ring, request.key(), said.get())
-              ? describeThirdParty(request.key(), said.get(), page)
-              : describe(ring, request, said.get(), page));
+      return Optional.of(of(Signer.of(ring, request), hashed.orElseThrow(), said.get(), page));
     }
     unshown(request).forEach(page::warn);
     return hashed.flatMap(KeySignatures::over).map(form -> unreadable(form, page));
+  }
+
+  /** Reviews a statement, given the packets that it was read from. */
+  static Review of(Signer signer, Octets hashed, KeyStatement said, Page page) {
+    if (!said.unusual().isEmpty()) {
+      page.detail("all subpackets", subpackets(hashed));
+    }
+    if (isPostdated(signer, said)) {
+      page.warn(
+          "it is dated in the future, and outranks what this key signs until then: ask the requester why");
+    }
+    return isThirdParty(signer, said)
+        ? describeThirdParty(signer.name(), said, page)
+        : describe(signer, said, page);
+  }
+
+  /**
+   * Returns the packets that a request would have signed. An Ed25519 key signs their hash, so its
+   * content is never the packets.
+   */
+  static Optional<Octets> hashed(SigningRequest request, Octets content) {
+    return KeyType.of(request.algorithm()).signsDigest()
+        ? Optional.of(content)
+        : KeySignature.behind(request);
+  }
+
+  static boolean isPostdated(Signer signer, KeyStatement said) {
+    return said.time().isAfter(signer.asked().plus(CLOCK_SKEW));
   }
 
   /** Returns the subpackets in hex. Six bytes of the trailer precede them, and six follow. */
@@ -127,9 +180,9 @@ public final class KeySignatureReview {
   }
 
   /** Returns true for a certification of another key that states nothing but its user ID. */
-  private static boolean isThirdParty(Ring ring, String signer, KeyStatement said) {
+  static boolean isThirdParty(Signer signer, KeyStatement said) {
     return said.act() == Act.CERTIFY
-        && !namesOf(ring, said.primary()).contains(signer)
+        && !signer.is(said.primary())
         && said.expires().isEmpty()
         && said.uses().isEmpty()
         && said.unusual().isEmpty();
@@ -142,6 +195,7 @@ public final class KeySignatureReview {
             .formatted(
                 said.primary().fingerprint(), Headline.name(said.userId()), until(said.ends())));
     page.field("their key", said.primary().fingerprint());
+    algorithm(said.primary(), page);
     userId(said, page);
     page.field("certified by", "key " + signer);
     page.field("expires", said.ends().map(String::valueOf).orElse("never"));
@@ -150,6 +204,19 @@ public final class KeySignatureReview {
         "it certifies a key other than the one that signs: compare the fingerprint with the one that its owner gave you");
     return page.finish(
         "signing-input", "an OpenPGP signature that certifies another person's key", List.of());
+  }
+
+  private static void algorithm(KeyStatement.Key key, Page page) {
+    page.field("algorithm", key.algorithm());
+    weakness(key).ifPresent(page::warn);
+  }
+
+  static Optional<String> weakness(KeyStatement.Key key) {
+    return key.isWeak()
+        ? Optional.of(
+            "key %s is %s, which is too weak to rely on"
+                .formatted(key.fingerprint(), key.algorithm()))
+        : Optional.empty();
   }
 
   private static void userId(KeyStatement said, Page page) {
@@ -161,11 +228,12 @@ public final class KeySignatureReview {
     return end.map(time -> "until " + time).orElse("without expiry");
   }
 
-  private static Review describe(Ring ring, SigningRequest request, KeyStatement said, Page page) {
+  private static Review describe(Signer signer, KeyStatement said, Page page) {
     page.headline(KIND, sentence(said));
-    page.field("primary key", described(ring, said.primary()));
+    page.field("primary key", described(signer, said.primary()));
     if (!said.target().equals(said.primary())) {
-      page.field("subkey", described(ring, said.target()));
+      page.field("subkey", described(signer, said.target()));
+      algorithm(said.target(), page);
     }
     if (!said.userId().isEmpty()) {
       userId(said, page);
@@ -181,7 +249,7 @@ public final class KeySignatureReview {
               "Compare the primary key's fingerprint with the one that your project publishes.");
     }
     page.field("dated", said.time());
-    warn(ring, request, said, page);
+    warn(signer, said, page);
     return page.finish(
         "signing-input", "an OpenPGP signature that " + effect(said.act()), List.of());
   }
@@ -218,27 +286,27 @@ public final class KeySignatureReview {
     };
   }
 
-  private static String uses(KeyStatement said) {
+  static String uses(KeyStatement said) {
     return said.uses()
         .map(all -> all.isEmpty() ? "do nothing" : String.join(" and ", all))
         .orElse("do anything");
   }
 
-  private static void warn(Ring ring, SigningRequest request, KeyStatement said, Page page) {
+  private static void warn(Signer signer, KeyStatement said, Page page) {
     KeyStatement.Key own = said.act() == Act.ACCEPT_PRIMARY ? said.target() : said.primary();
-    if (!namesOf(ring, own).contains(request.key())) {
+    if (!signer.is(own)) {
       page.warn("it certifies a key other than the one that signs");
     }
-    if (said.act() == Act.BIND && namesOf(ring, said.target()).isEmpty()) {
+    if (said.act() == Act.BIND && signer.namesOf(said.target()).isEmpty()) {
       page.warn("the subkey is not in this ring: whoever holds it can use it without any approval");
     }
     if (said.act() == Act.REVOKE) {
       page.warn(
-          request.hasSeal()
+          signer.seal().isPresent()
               ? "the requester can publish this signature at any time, and so end the key. It is sealed, so nobody else gets it"
               : "whoever gets this signature can publish it and end the key: the requester, the coordinator, and any reader of the evidence");
     }
-    Seal seal = request.seal();
+    Seal seal = signer.seal().orElse(null);
     if (seal != null && !seal.without().isEmpty()) {
       page.warn(
           "the requester leaves out %s, and says that it got wrong values from there"
@@ -252,18 +320,11 @@ public final class KeySignatureReview {
     }
   }
 
-  private static String described(Ring ring, KeyStatement.Key key) {
-    List<String> names = namesOf(ring, key);
+  private static String described(Signer signer, KeyStatement.Key key) {
+    List<String> names = signer.namesOf(key);
     return "%s (%s)"
         .formatted(
             key.fingerprint(),
             names.isEmpty() ? "not in this ring" : "key " + String.join(", ", names));
-  }
-
-  private static List<String> namesOf(Ring ring, KeyStatement.Key key) {
-    return ring.keys().stream()
-        .filter(own -> key.is(own.verificationKey()))
-        .map(Ring.KeySet::name)
-        .toList();
   }
 }

@@ -29,7 +29,8 @@ public record ReleaseGroup(List<SignedRequest> parts, List<String> warnings) {
 
   /** Matches the headline of a batch that holds more than documents. */
   private static final Pattern NAMES_KINDS =
-      Pattern.compile("Batch: (a CI job asks |sign \\d+ items? \\()");
+      Pattern.compile(
+          "Batch: (a CI job asks |sign \\d+ items? \\()|(OpenPGP key|Revocation list): ");
 
   /**
    * Picks the release of a batch from the requests that a coordinator offers.
@@ -61,7 +62,12 @@ public record ReleaseGroup(List<SignedRequest> parts, List<String> warnings) {
     }
     problems.addAll(foreign);
     throw new EvidenceException(
-        CHECK, "release " + stated.release() + " is not whole: " + String.join("; ", problems));
+        CHECK,
+        stated.kind().word()
+            + " "
+            + stated.release()
+            + " is not whole: "
+            + String.join("; ", problems));
   }
 
   private static List<String> gaps(Collection<SignedRequest> batches, int count) {
@@ -92,7 +98,12 @@ public record ReleaseGroup(List<SignedRequest> parts, List<String> warnings) {
   public static Optional<List<Object>> group(SignedRequest signed) {
     return ReleasePart.of(signed.request())
         .map(part ->
-            List.of(part.release(), part.count(), part.after(), ReleasePart.origin(signed)));
+            List.of(
+                part.kind(),
+                part.release(),
+                part.count(),
+                part.after(),
+                ReleasePart.origin(signed)));
   }
 
   /** Returns the place that a batch claims. */
@@ -103,6 +114,11 @@ public record ReleaseGroup(List<SignedRequest> parts, List<String> warnings) {
 
   public String id() {
     return claim(parts.get(0)).release();
+  }
+
+  /** Returns "release" or "agenda". */
+  public String word() {
+    return claim(parts.get(0)).kind().word();
   }
 
   /** Returns the id of the release that the requester names as the previous round, or empty. */
@@ -131,6 +147,9 @@ public record ReleaseGroup(List<SignedRequest> parts, List<String> warnings) {
 
   /** Returns the title of a verified batch's release. It has no text that the requester chose. */
   public static Headline headline(SignedRequest batch) {
+    if (ReleasePart.isAgenda(batch.request())) {
+      return new Headline("Agenda", "from " + batch.request().requester());
+    }
     Map<String, String> job = JobFacts.facts(batch);
     List<String> words = new ArrayList<>();
     words.add(job.getOrDefault("repository", "files from " + batch.request().requester()));

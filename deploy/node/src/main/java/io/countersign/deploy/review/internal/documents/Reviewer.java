@@ -20,6 +20,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.FirstCertification;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.internal.ssh.SshCertificate;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Map;
@@ -64,6 +65,12 @@ public final class Reviewer {
     SigningRequest request = signed.request();
     if (RequestKind.of(request) == RequestKind.CRL) {
       return reviewCrl(ring, request, content, crl, full);
+    }
+    if (ReleasePart.isAgenda(request)) {
+      return JobKeySignature.addTo(
+          AgendaReview.of(ring, Mandate.of(signed, content), Optional.empty()),
+          signed,
+          Optional.of(content));
     }
     Review review =
         Mandate.isMandate(request)

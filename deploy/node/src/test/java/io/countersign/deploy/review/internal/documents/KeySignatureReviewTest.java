@@ -50,7 +50,10 @@ class KeySignatureReviewTest {
         .endsWith("has the user ID \"A<U+000A>B\" and expires at 1970-01-02T00:00:00Z");
     assertThat(sentence(subkey))
         .matches("let subkey \\w{40} sign for key \\w{40} until 1970-01-03T00:00:00Z");
-    assertThat(subkey.warnings()).singleElement().asString().contains("without any approval");
+    assertThat(subkey.warnings())
+        .satisfiesExactly(
+            weak -> assertThat(weak).contains("RSA-8, which is too weak"),
+            outside -> assertThat(outside).contains("without any approval"));
     assertThat(sentence(review(NAME, signed(0x1f, "050900000000", OWN)))).endsWith("never expires");
   }
 

@@ -1,0 +1,26 @@
+package io.countersign.admin.internal.signing.agenda;
+
+import io.countersign.client.internal.Prepared;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+
+/** The work of one ring key in an agenda, before and after the ring signs its batch. */
+interface AgendaPart {
+  /** Returns the key's name in the ring. */
+  String key();
+
+  /** Returns the entries of a new batch, with whatever {@link #write} needs in their state. */
+  List<Prepared> prepare(Instant time) throws IOException, InterruptedException;
+
+  /**
+   * Writes the results into a directory, and returns their files. It may be repeated.
+   *
+   * @param items from {@link #prepare}, possibly in an earlier run
+   * @param values the verified signature of each item
+   */
+  List<Path> write(List<Prepared> items, List<Octets> values, Path folder)
+      throws IOException, InterruptedException;
+}
