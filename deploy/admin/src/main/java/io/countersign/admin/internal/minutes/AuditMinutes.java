@@ -80,10 +80,9 @@ public record AuditMinutes(
 
   private static Optional<Octets> keptCertificate(Optional<Path> requester, Ring.KeySet key)
       throws IOException {
+    String hash = Octets.of(key.verificationKey().getEncoded()).sha256().hex();
     Optional<Path> file =
-        requester
-            .map(own -> KeyCertificates.file(own, key.verificationKey()))
-            .filter(Files::exists);
+        requester.map(own -> own.resolve("openpgp-" + hash + ".pgp")).filter(Files::exists);
     return file.isEmpty()
         ? Optional.empty()
         : Optional.of(Octets.of(Files.readAllBytes(file.get())));
