@@ -41,6 +41,9 @@ public final class AgendaCheck {
   /** Stands for the primary key's name if the ring is unknown. */
   private static final String PRIMARY = "primary";
 
+  /** Ends a minute early, because a signature that supersedes another is dated a second later. */
+  private static final LocalTime END_OF_DAY = LocalTime.of(23, 59);
+
   private final Agenda agenda;
   private final Optional<Ring> ring;
   private final Copies copies;
@@ -72,7 +75,7 @@ public final class AgendaCheck {
     Instant time =
         agenda
             .date()
-            .map(day -> day.atTime(LocalTime.MAX).toInstant(ZoneOffset.UTC))
+            .map(day -> day.atTime(END_OF_DAY).toInstant(ZoneOffset.UTC))
             .filter(now::isBefore)
             .orElse(now);
     return new AgendaCheck(agenda, ring, copies, time.truncatedTo(ChronoUnit.SECONDS)).run();

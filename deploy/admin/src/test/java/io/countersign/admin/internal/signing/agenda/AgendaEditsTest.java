@@ -237,6 +237,13 @@ class AgendaEditsTest {
   }
 
   @Test
+  void theCheckShowsTheDatesOfTheMeetingsDay() throws Exception {
+    assertThat(check("date = 2026-03-01, extend = [ { expires = 2y } ], add-user-id = New"))
+        .contains("dated 2026-03-01", "until 2028-03-01")
+        .doesNotContain("2026-03-02");
+  }
+
+  @Test
   void aUserIdCannotImitateTheSheet() throws Exception {
     String fake = "F".repeat(40);
     String sheet =
