@@ -188,6 +188,8 @@ class AgendaEditsTest {
     String extend = "extend = [ { subkey = %s, expires = 2030-01-01 } ]".formatted(subkey);
     assertThat(check(extend))
         .contains("Let these subkeys sign until 2030-01-01 (now until 2027-01-01)");
+    assertThat(check(extend)).doesNotContain("sooner");
+    assertThat(check(extend.replace("2030-01-01", "2026-06-01"))).contains("WARNING", "sooner");
     meet(extend);
     assertThat(master.find(subkey).orElseThrow().expires()).isEqualTo(EXTENDED);
 

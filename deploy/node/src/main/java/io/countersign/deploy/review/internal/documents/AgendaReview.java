@@ -173,6 +173,7 @@ public final class AgendaReview {
       addCertification(said);
     } else {
       primary = Optional.of(said.primary());
+      warnIfShortened(said);
       addSelfSignature(said);
     }
   }
@@ -239,6 +240,16 @@ public final class AgendaReview {
         }
       }
       case REVOKE, ACCEPT_PRIMARY -> throw new IllegalStateException("not a usual statement");
+    }
+  }
+
+  /** Warns of an "extension" that ends a key sooner, which is usually a mistake in the agenda. */
+  private void warnIfShortened(KeyStatement said) {
+    String fingerprint = said.target().fingerprint();
+    Optional<Instant> before =
+        known.flatMap(own -> own.find(fingerprint)).flatMap(OpenPgpCertificate.Key::expires);
+    if (before.isPresent() && said.expires().filter(before.get()::isAfter).isPresent()) {
+      warnings.add("key %s will expire sooner than it does now".formatted(fingerprint));
     }
   }
 
