@@ -23,6 +23,12 @@ must "${offline[@]}" "$countersign" verify serial serial.sig --evidence serial.e
 must "${offline[@]}" "$countersign" request combine later.bundle later --ring "$pin"
 verifies later
 
+# An auditor gets the key's minutes from the nodes' files, and verifies them without the ring.
+collect_minutes() { rm -rf minutes && cs audit minutes --key main --from "$nodes"/* --ring "$pin" --output minutes; }
+eventually collect_minutes
+says 0 '^complete: ' "${offline[@]}" "$countersign" audit minutes minutes --ring "$pin"
+must grep -q "  ${request:0:12}  " said
+
 # A fresh runner that pins a state writes short evidence, which only that state verifies.
 runner=runner/rings/local/client
 mkdir -p runner/rings/local
