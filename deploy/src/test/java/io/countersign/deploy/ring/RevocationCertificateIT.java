@@ -24,6 +24,7 @@ import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.internal.ed25519.Sodium;
 import io.countersign.protocol.internal.unwrap.PartialSealing;
 import io.countersign.protocol.internal.unwrap.SealedPartials;
@@ -52,6 +53,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -67,6 +69,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Makes revocation certificates with the real client, on a ring of real nodes in one process. */
 class RevocationCertificateIT {
   private static final String ED25519 = "ed";
+  private static final String SERIAL = "serial";
 
   private static ServedRing ring;
   private static Path nodes;
@@ -74,7 +77,10 @@ class RevocationCertificateIT {
   /** Changes each answer about a request on its way to the requester. */
   private static volatile Consumer<ObjectNode> onAnswer = _ -> {};
 
+  private static volatile boolean isOfRelease080;
+
   @TempDir Path folder;
+  private SigningOptions options = SigningOptions.DEFAULT;
   private final List<String> said = new CopyOnWriteArrayList<>();
 
   @BeforeAll
@@ -83,8 +89,11 @@ class RevocationCertificateIT {
     TestRing made = TestRing.of(2, 3);
     TestPeople people = new TestPeople(made);
     List<String> records = new ArrayList<>(List.of(people.upgrade(made.ring(), 6)));
+    List<FurtherKey> keys = new ArrayList<>(List.of(FurtherKey.serial(made.ring(), SERIAL)));
     if (Sodium.isUsable()) {
-      FurtherKey key = FurtherKey.ofMinisign(made.ring(), ED25519, "0123456789ABCDEF");
+      keys.add(FurtherKey.ofMinisign(made.ring(), ED25519, "0123456789ABCDEF"));
+    }
+    for (FurtherKey key : keys) {
       records.add(
           people.take(
               made.ring(),
@@ -100,17 +109,26 @@ class RevocationCertificateIT {
   }
 
   private static ApiServer.Handler changingAnswers(ApiServer.Handler api) {
+    String unreadable =
+        "{\"code\":\"refused\",\"detail\":\"request: " + Versions.unreadable(4, 3) + "\"}";
     return request ->
-        api.answer(request)
-            .thenApply(reply -> {
-              if (reply.isFailure() || !request.path().matches("/v1/requests(/[0-9a-f]{64})?")) {
-                return reply;
-              }
-              ObjectNode answer =
-                  Json.readIgnoringUnknown("api", reply.body().toByteArray(), ObjectNode.class);
-              onAnswer.accept(answer);
-              return io.countersign.coordinator.http.internal.Reply.json(answer);
-            });
+        isOfRelease080 && request.isPost()
+            ? CompletableFuture.completedFuture(
+                new io.countersign.coordinator.http.internal.Reply(
+                    422,
+                    "application/problem+json",
+                    Octets.of(unreadable.getBytes(StandardCharsets.UTF_8))))
+            : api.answer(request)
+                .thenApply(reply -> {
+                  if (reply.isFailure()
+                      || !request.path().matches("/v1/requests(/[0-9a-f]{64})?")) {
+                    return reply;
+                  }
+                  ObjectNode answer =
+                      Json.readIgnoringUnknown("api", reply.body().toByteArray(), ObjectNode.class);
+                  onAnswer.accept(answer);
+                  return io.countersign.coordinator.http.internal.Reply.json(answer);
+                });
   }
 
   @AfterAll
@@ -120,7 +138,12 @@ class RevocationCertificateIT {
 
   @BeforeEach
   void answerTruly() {
+    isOfRelease080 = false;
     onAnswer = _ -> {};
+  }
+
+  private static SigningOptions inMode(String mode) {
+    return new SigningOptions(mode, SigningOptions.DEFAULT.validity(), Optional.empty(), "");
   }
 
   /** Writes the key's OpenPGP certificate, unless this test has done so. */
@@ -137,7 +160,7 @@ class RevocationCertificateIT {
           file,
           first.attach(
               ring.access
-                  .sign(key, first.toBeSigned(), SigningOptions.DEFAULT, ServedRing.TIMEOUT)
+                  .sign(key, first.toBeSigned(), inMode("any"), ServedRing.TIMEOUT)
                   .signature()
                   .orElseThrow()));
     }
@@ -145,8 +168,7 @@ class RevocationCertificateIT {
   }
 
   private Reply revoke(String key, Duration wait) throws Exception {
-    KeyRequests requests =
-        new KeyRequests(new OidcSession(ring.access, said::add), SigningOptions.DEFAULT, wait);
+    KeyRequests requests = new KeyRequests(new OidcSession(ring.access, said::add), options, wait);
     OutputFile target =
         OutputFile.of(folder.resolve("safe.asc").toString(), OutputFile.Existing.KEEP, List.of());
     return new KeyUpkeep(requests, published(key), target)
@@ -322,6 +344,55 @@ class RevocationCertificateIT {
     answerTruly();
     assertThat(revoke(ED25519, ServedRing.TIMEOUT).id()).isEqualTo(first.id());
     assertOnlyTheCertificateIsLeft();
+  }
+
+  @Test
+  void aCoordinatorThatCannotSealIsNamedAndNothingIsKept() throws Exception {
+    var _ = published(TestRing.MAIN);
+    isOfRelease080 = true;
+
+    assertThatThrownBy(() -> revoke(TestRing.MAIN, Duration.ZERO))
+        .hasMessageContaining("the coordinator runs a release before 0.9.0");
+    assertThat(folder.toFile().list()).containsExactly("published.asc");
+  }
+
+  @Test
+  void anUnsealedRequestOfAnEarlierReleaseIsReplaced() throws Exception {
+    revokeTooEarly(TestRing.MAIN);
+    PendingFile sealed = pending();
+    SignedRequest unsealed =
+        ring.access.request(TestRing.MAIN, sealed.items().getFirst().toBeSigned(), options);
+    Map<String, String> inputs = new HashMap<>(sealed.subject());
+    inputs.put("the key file", "0".repeat(64));
+    Files.delete(folder.resolve("safe.asc.pending-key"));
+    Files.delete(folder.resolve("safe.asc.pending"));
+    new PendingFile(inputs, unsealed.jws().text(), sealed.items())
+        .create(folder.resolve("safe.asc.pending"));
+
+    revoke(TestRing.MAIN, ServedRing.TIMEOUT);
+
+    assertThat(said).anyMatch(line -> line.startsWith("an earlier release made request"));
+    assertOnlyTheCertificateIsLeft();
+  }
+
+  @Test
+  void aKeyThatCannotSealIsRevokedOnlyInTheModeThatSaysSo() throws Exception {
+    assertThatThrownBy(() -> revoke(SERIAL, Duration.ZERO))
+        .hasMessageContaining("add --mode serial");
+    options = inMode("serial");
+
+    revoke(SERIAL, ServedRing.TIMEOUT);
+    assertOnlyTheCertificateIsLeft();
+  }
+
+  @Test
+  void aKeyThatCanSealDoesSoInAnyMode() throws Exception {
+    options = inMode("serial");
+
+    Reply done = revoke(TestRing.MAIN, ServedRing.TIMEOUT);
+
+    assertThat(EvidenceCheck.report(evidence(done.id()), ring.made.pin()).findings().hasSignature())
+        .isFalse();
   }
 
   private static SealedPartials sealedResult(String id) throws InterruptedException {

@@ -81,6 +81,18 @@ public record FurtherKey(KeyRecord record, Dealing dealing) {
     return of(like, name, like.purpose(), dealing, Family.PLAIN);
   }
 
+  /** Returns a key that signs only in serial mode. */
+  public static FurtherKey serial(Ring ring, String name) {
+    KeyRecord like = ring.key(TestRing.MAIN).orElseThrow().record();
+    Dealing dealing =
+        new Dealer(Engines.best(), new SecureRandom())
+            .deal(
+                InsecureTestPrimes.third(),
+                new Threshold(like.threshold(), like.devices().size()),
+                Set.of(Family.MULT));
+    return of(like, name, like.purpose(), dealing, Family.MULT);
+  }
+
   /** Returns an Ed25519 key as if it came from minisign. */
   public static FurtherKey ofMinisign(Ring ring, String name, String id) {
     KeyRecord like = ring.key(TestRing.MAIN).orElseThrow().record();
@@ -117,7 +129,9 @@ public record FurtherKey(KeyRecord record, Dealing dealing) {
             purpose,
             like.threshold(),
             Map.of(family.label(), dealing.record(family).keyId().toString()),
-            Map.of("parallel", like.algorithms().getOrDefault("parallel", List.of())),
+            Map.of(
+                family.mode().label(),
+                like.algorithms().getOrDefault(family.mode().label(), List.of())),
             like.devices(),
             like.quorums(),
             false,
