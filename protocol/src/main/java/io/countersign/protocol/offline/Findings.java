@@ -59,7 +59,7 @@ public record Findings(
     if (request.hasSeal()) {
       return new EvidenceException(
           "evidence:sealed",
-          "this signature was sealed to its requester, so its evidence proves only the approval: check it without a document, in the console or with 'countersign audit evidence'");
+          "this signature was sealed to its requester, so its evidence proves only the approval: check that in the console, or with 'countersign audit minutes'");
     }
     return new EvidenceException(
         "evidence:unwrap",
