@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class MinutesOverApiIT {
   private static final int FILES = 70;
+  private static final String REVOCATION = KeySignature.NAME + "make a revocation certificate";
 
   @TempDir private Path folder;
 
@@ -60,12 +61,8 @@ class MinutesOverApiIT {
                     hides.get() && call.path().endsWith("/history")
                         ? CompletableFuture.completedFuture(nothing)
                         : api.answer(call))) {
-      List<ToBeSigned> items =
-          new ArrayList<>(IntStream.range(0, FILES).mapToObj(n -> item("file-" + n)).toList());
-      items.add(item(KeySignature.NAME + "make a revocation certificate"));
-      var batch = Batches.request(ring.access, TestRing.MAIN, items, SigningOptions.DEFAULT);
-      assertThat(Batches.run(ring.access, batch, items, ServedRing.TIMEOUT, _ -> {}).uses())
-          .allMatch(Optional::isPresent);
+      signBatch(ring, IntStream.range(1, FILES).mapToObj(n -> item("file-" + n)).toList());
+      signBatch(ring, List.of(item(KeySignature.NAME + "revoke a subkey"), item(REVOCATION)));
       List<String> card = cardOptions(ring);
 
       // The minutes are complete once the devices have witnessed each other.
@@ -76,7 +73,7 @@ class MinutesOverApiIT {
                   Duration.ofMinutes(1), Duration.ofSeconds(3), () -> collect(ring, 0, card));
       assertThat(online.entries()).filteredOn(one -> one.proof() == Proof.SIGNED).hasSize(FILES);
       assertThat(online.entries()).filteredOn(one -> one.proof() == Proof.APPROVED).hasSize(1);
-      assertThat(online.entries()).allMatch(one -> one.request().under().equals(batch.id().hex()));
+      assertThat(online.entries()).noneMatch(one -> one.request().under().isEmpty());
 
       hides.set(true);
       assertThat(collect(ring, 12, card).entries())
@@ -109,7 +106,7 @@ class MinutesOverApiIT {
               .createTestProbe()
               .awaitAssert(
                   Duration.ofMinutes(1), Duration.ofSeconds(3), () -> collect(ring, 0, files));
-      signSerially(ring, KeySignature.NAME + "make a revocation certificate");
+      signSerially(ring, REVOCATION);
 
       assertThat(collect(ring, 12, files).entries())
           .extracting(Entry::proof)
@@ -126,6 +123,12 @@ class MinutesOverApiIT {
         "document",
         SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256,
         name.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static void signBatch(ServedRing ring, List<ToBeSigned> items) throws Exception {
+    var batch = Batches.request(ring.access, TestRing.MAIN, items, SigningOptions.DEFAULT);
+    assertThat(Batches.run(ring.access, batch, items, ServedRing.TIMEOUT, _ -> {}).uses())
+        .allMatch(Optional::isPresent);
   }
 
   private static void signSerially(ServedRing ring, String name) throws Exception {
