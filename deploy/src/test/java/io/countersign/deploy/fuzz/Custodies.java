@@ -149,8 +149,8 @@ final class Custodies {
                     key.sharing(SigningMode.PARALLEL).orElseThrow().keyId().octets(),
                     0,
                     List.of(
-                        new SealedPartials.Part(1, some, some),
-                        new SealedPartials.Part(2, some, some)))));
+                        new SealedPartials.Part(1, some, some, null),
+                        new SealedPartials.Part(2, some, some, some)))));
   }
 
   private static Map<String, Entry> resharing() {

@@ -58,7 +58,7 @@ class EveryKindOfPacketIT {
   @ParameterizedTest
   @EnumSource
   void anEditAddsItsSignaturesAndKeepsEveryOtherByte(SampleKey sample) throws Exception {
-    Random random = new Random(sample.ordinal());
+    Random random = new Random(sample.name().hashCode());
     for (List<Edit> edits : everyEdit(sample)) {
       byte[] file = withStrangePackets(sample.file("pub"), random);
       OpenPgpCertificate given = OpenPgpCertificate.readOne(file);
