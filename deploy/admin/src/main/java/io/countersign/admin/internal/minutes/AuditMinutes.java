@@ -10,6 +10,7 @@ import io.countersign.admin.internal.incidents.devicelog.DeviceLogs;
 import io.countersign.admin.internal.incidents.devicelog.Scope;
 import io.countersign.admin.internal.incidents.devicelog.StoredLog;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.client.internal.openpgp.KeptCopies;
 import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.review.internal.evidence.SplitEvidence;
@@ -80,12 +81,7 @@ public record AuditMinutes(
 
   private static Optional<Octets> keptCertificate(Optional<Path> requester, Ring.KeySet key)
       throws IOException {
-    String hash = Octets.of(key.verificationKey().getEncoded()).sha256().hex();
-    Optional<Path> file =
-        requester.map(own -> own.resolve("openpgp-" + hash + ".pgp")).filter(Files::exists);
-    return file.isEmpty()
-        ? Optional.empty()
-        : Optional.of(Octets.of(Files.readAllBytes(file.get())));
+    return new KeptCopies(requester, key.verificationKey()).read(KeptCopies.Kind.SELF_SIGNED);
   }
 
   /** Collects through the coordinator, which shows a person all requests for their keys. */

@@ -16,9 +16,9 @@ import java.util.Optional;
  *
  * @param directory the requester's; a CI job has none
  */
-record KeptCopies(Optional<Path> directory, PublicKey key) {
+public record KeptCopies(Optional<Path> directory, PublicKey key) {
   /** The two files. They are apart because the first may hold a coordinator's unchecked answer. */
-  enum Kind {
+  public enum Kind {
     /**
      * The self-signed packets. Early releases wrote anything there, so it is rebuilt before use.
      */
@@ -33,7 +33,7 @@ record KeptCopies(Optional<Path> directory, PublicKey key) {
     }
   }
 
-  Optional<Octets> read(Kind kind) throws IOException {
+  public Optional<Octets> read(Kind kind) throws IOException {
     try {
       return directory.isEmpty()
           ? Optional.empty()
