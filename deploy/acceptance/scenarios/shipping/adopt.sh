@@ -9,7 +9,10 @@ gpg --export >old.gpg
 must user --import old.gpg
 cat >keys.conf <<END
 version = 2, ring = local, lead = amber
-keys = [ { name = nightly, purpose = document, type = ed25519, threshold = 2, quorum = 2, agents = [ pia, ravi ] } ]
+keys = [
+  { name = nightly, purpose = document, type = ed25519, threshold = 2, quorum = 2, agents = [ pia, ravi ] }
+  { name = successor, purpose = document, type = ed25519, threshold = 2, quorum = 2, agents = [ pia, ravi ] }
+]
 END
 must cs key add keys.conf --as any --unlock file --wait "$limit"
 
@@ -28,6 +31,12 @@ accepted() {
   must cs verify file file.asc --public-key "$1"
 }
 accepted key.asc
+
+# A second subkey's file keeps the first one's back-signature, which gpg's export lacks.
+must cs key openpgp adopt successor key.asc
+sh successor-adopt.sh >second.asc
+approved key openpgp adopt successor second.asc
+must cs verify file file.asc --public-key keys/successor.asc
 
 # Nobody is asked again.
 must gpg --quick-set-expire "$(field primary)" 20990101T000000 "$(field subkey)"

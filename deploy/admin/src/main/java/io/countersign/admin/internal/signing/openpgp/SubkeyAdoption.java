@@ -166,8 +166,7 @@ public final class SubkeyAdoption {
     if (!replace) {
       requireExpectedMaster();
     }
-    OpenPgpCertificate merged =
-        stored.filter(this::isSame).map(given.certificate()::merge).orElse(given.certificate());
+    OpenPgpCertificate merged = withStoredCopies();
     Adoption whole =
         new Adoption(
             target.isFile() ? KeyDirectory.mergedWith(Path.of(target.toString()), merged) : merged,
@@ -187,6 +186,26 @@ public final class SubkeyAdoption {
             whole.certificate().primary().packet().getPublicKeyPacket(),
             pending,
             packet -> publish(whole.complete(packet), target)));
+  }
+
+  /**
+   * Returns the input with what the ring has stored for each of its keys in there. gpg's export
+   * lacks the back-signatures of the subkeys that were adopted earlier.
+   */
+  private OpenPgpCertificate withStoredCopies() throws IOException, InterruptedException {
+    OpenPgpCertificate merged = given.certificate();
+    for (Ring.KeySet one : session.ring().keys()) {
+      if (!one.deleted() && !given.certificate().find(one.verificationKey()).isEmpty()) {
+        merged =
+            certificates
+                .get(one.name())
+                .map(copy -> OpenPgpCertificate.readOne(copy.toByteArray()))
+                .filter(this::isSame)
+                .map(merged::merge)
+                .orElse(merged);
+      }
+    }
+    return merged;
   }
 
   private void requireBound() {
