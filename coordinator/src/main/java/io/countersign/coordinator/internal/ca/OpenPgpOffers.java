@@ -13,8 +13,8 @@ import java.util.Optional;
 
 /**
  * Remembers which of a ring's keys have been offered as subkeys to an OpenPGP primary key
- * elsewhere. An offer waits until the key's certificate is one of that primary key, and {@code
- * status} reports it meanwhile. Only one thread may write.
+ * elsewhere. An offer is open until the ring stores a certificate in which that primary key has
+ * bound the key. {@code status} reports the open offers. Only one thread may write.
  */
 public record OpenPgpOffers(OpenPgpStore certificates) {
   private static final String FOLDER = "offers";

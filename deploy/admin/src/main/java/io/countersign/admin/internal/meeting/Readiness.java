@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Asks the running nodes whether a meeting can open or end. Both need coordinators that vote and
- * have the whole journal, because a later meeting may be a bare majority that includes any laptop.
+ * Asks the running nodes whether a meeting can open or end. For both, the laptops' coordinators
+ * must vote and have the whole journal. Any majority of the laptops may hold the next meeting, so
+ * each must be able to bring the journal to it.
  */
 record Readiness(Session session, Laptop own) {
   /**

@@ -38,12 +38,13 @@ import java.util.TreeMap;
  *
  * @param directory has a subdirectory for each device
  * @param records the ring's configuration records, from record 0
- * @param nonce that of every question, so that a verifier can ask the same ones
+ * @param nonce goes into every query for an excerpt. It is fixed, so that a verifier can repeat the
+ *     queries and check the kept answers against them
  */
 record KeptLogs(Path directory, Ring ring, List<String> records, String nonce) {
   private static final int MAX_EXCERPT_BYTES = 16 << 20;
 
-  /** Numbers each device's excerpts in the order of the questions. */
+  /** Names the file of each excerpt, by its device and by the order of the queries. */
   private abstract class Excerpts implements DeviceLogs.Source {
     private final Map<String, Integer> counts = new HashMap<>();
 
@@ -129,8 +130,8 @@ record KeptLogs(Path directory, Ring ring, List<String> records, String nonce) {
   }
 
   /**
-   * Copies a log with its archived files, unless it could give away a secret signature. No line can
-   * be left out of a hash chain.
+   * Copies a log with its archived files, unless it could give away a secret signature. It copies
+   * all or nothing, because a hash chain does not verify with a line left out.
    *
    * @return false if it was not copied
    */
@@ -153,8 +154,9 @@ record KeptLogs(Path directory, Ring ring, List<String> records, String nonce) {
   }
 
   /**
-   * Returns true if a log has a hop of serial signing that is, or may be, for a secret signature.
-   * The last hop is the signature, and no other entry has a device's value.
+   * Returns true if a log may hold one of the {@link SecretSignatures}. In serial signing, each
+   * device logs the value that it passes on (a hop), and the last such value is the signature. No
+   * other kind of entry holds a device's value.
    */
   private static boolean revealsSecret(List<Path> files) throws IOException {
     Set<String> harmless = new HashSet<>();

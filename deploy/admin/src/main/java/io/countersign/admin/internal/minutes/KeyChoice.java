@@ -62,7 +62,10 @@ final class KeyChoice {
             .formatted(ring.name(), Name.printable(typed), String.join(", ", names)));
   }
 
-  /** Adds those in its certificate, since an imported key keeps the date that it had before. */
+  /**
+   * Returns the OpenPGP fingerprints that a key may have. An imported key's is read from its
+   * certificate, because a fingerprint covers the creation time, which the ring's records lack.
+   */
   private static List<String> openPgpFingerprints(
       Ring ring, Ring.KeySet key, Certificates certificates)
       throws IOException, InterruptedException {

@@ -18,12 +18,13 @@ import java.util.stream.Stream;
  * completed after an interruption.
  *
  * @param since the Unix second at which their period begins
- * @param nonce that of the excerpts that are already kept
+ * @param nonce goes into every query for an excerpt of a device's log
  * @param present the laptops that have taken part
  */
 record MeetingDraft(int v, long since, String nonce, List<String> present) {
   /**
-   * Reads a folder's draft, or else starts one without the logs that an unreadable one has left.
+   * Reads a folder's draft. If that is missing or damaged, it starts a new one and deletes the
+   * folder's logs, because they cannot be verified without the old draft's nonce.
    */
   static MeetingDraft of(MinutesFolder folder, RingFolder ring) throws IOException {
     try {

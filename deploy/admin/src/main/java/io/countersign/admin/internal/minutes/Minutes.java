@@ -13,11 +13,12 @@ import org.jspecify.annotations.Nullable;
  * The result of verifying a folder of minutes, which is also its JSON form. Times are Unix seconds.
  *
  * @param fingerprint the ring's: the SHA-256 of record 0
- * @param vouchedKey empty if the ring was trusted. Otherwise only this key of it was, which does
- *     not vouch for the ring
+ * @param vouchedKey names the key whose public half the verifier trusted in place of the ring's
+ *     fingerprint, or is empty. Such a key proves its own signatures, but not the ring
  * @param requester the one whose requests alone are covered, or empty for all
  * @param until absent for a period without an end
- * @param meeting a laptop's word, like {@code publish}; absent from an auditor's minutes
+ * @param meeting lists who was present, and is absent from an auditor's minutes. Only the signature
+ *     of one laptop vouches for it and for {@code publish}
  * @param publish the SHA-256 of each file to publish, by path
  * @param entries oldest first
  * @param complete true if the devices' logs prove that the entries lack no signature up to {@code
@@ -65,7 +66,8 @@ public record Minutes(
   /**
    * One request.
    *
-   * @param request its name and the hash of its file are the requester's word
+   * @param request describes the request. The requester stated its name and the hash of its file,
+   *     and neither is verified
    * @param meaning for a signature over an OpenPGP key, what the signed bytes say, if the evidence
    *     has them; otherwise empty
    * @param devices those that used their shares

@@ -58,7 +58,10 @@ final class MinutesCheck {
   private final MinutesIndex index;
   private final RingHistory rings;
   private final Map<String, Entry> proven = new LinkedHashMap<>();
+
+  /** Holds the ids of the requests whose signatures the minutes leave out on purpose. */
   private final Set<String> secret = new HashSet<>();
+
   private final Set<String> keysThatSigned = new HashSet<>();
   private final List<String> lacks = new ArrayList<>();
   private final List<String> faults = new ArrayList<>();
@@ -69,6 +72,9 @@ final class MinutesCheck {
     this.rings = rings;
   }
 
+  /**
+   * Verifies all evidence, compares it with the logs, and returns what is proven and what is not.
+   */
   Minutes run() throws IOException, InterruptedException {
     Ring ring = rings.latest();
     if (!index.keys().stream().allMatch(key -> ring.key(key).isPresent())) {
@@ -158,6 +164,7 @@ final class MinutesCheck {
     }
   }
 
+  /** Verifies the evidence of one request, and notes either its entry or a fault. */
   private void take(ReleaseEvidence file, String label) {
     try {
       SplitEvidence evidence = file.get(label);
@@ -175,6 +182,10 @@ final class MinutesCheck {
     }
   }
 
+  /**
+   * Verifies evidence under the ring as it was then, and returns its entry. Evidence without the
+   * devices' partial signatures proves only the approvals.
+   */
   private Entry verified(SplitEvidence evidence, Ring ring) {
     SigningRequest asked = evidence.request();
     boolean hasValues =
@@ -256,7 +267,10 @@ final class MinutesCheck {
     }
   }
 
-  /** Counts people too, who propose changes of the ring under their own names. */
+  /**
+   * Returns true if anybody but the index's requester can make requests. People count too, because
+   * they propose changes of the ring under their own names.
+   */
   private boolean hasOtherRequesters(Ring ring) {
     return ring.parties().stream()
             .anyMatch(party ->
@@ -267,6 +281,7 @@ final class MinutesCheck {
             .anyMatch(agent -> ring.policy().person(agent.name()).isPresent());
   }
 
+  /** Notes how many possible signatures lack full evidence, apart from the secret ones. */
   private void noteMissingEvidence(List<Entry> entries) {
     long count =
         entries.stream()

@@ -59,8 +59,8 @@ final class MinutesWriter {
   }
 
   /**
-   * Keeps the logs and the files to publish that the folder has, and deletes what an interrupted
-   * {@link #finish} has written.
+   * Opens a folder for writing, and deletes what an interrupted {@link #finish} has left in it. Its
+   * logs and its files to publish stay.
    *
    * @param nonce for the questions to the devices, the same for all excerpts in the folder
    */
@@ -75,8 +75,8 @@ final class MinutesWriter {
   }
 
   /**
-   * Keeps the excerpts of the devices' logs that a coordinator passes on. They replace earlier ones
-   * only if they prove the minutes complete.
+   * Keeps the excerpts of the devices' logs that a coordinator passes on. If the folder has
+   * excerpts already, the new ones replace them only if they prove the minutes complete.
    */
   Coverage addExcerpts(RingHistory rings, DeviceLogs.Source coordinator)
       throws IOException, InterruptedException {
@@ -197,7 +197,11 @@ final class MinutesWriter {
   }
 
   /**
-   * Leaves out what no excerpt shows either: the records that a coordinator has signed by itself.
+   * Adds one request's evidence, unless a coordinator made the request, the scope excludes its
+   * requester, or it needs a record that the minutes lack. The logs' excerpts omit a coordinator's
+   * own requests too.
+   *
+   * @param records the number of configuration records that the ring had at the time
    */
   private void add(RingHistory rings, SplitEvidence found, long records) throws IOException {
     SigningRequest request = found.request();

@@ -25,7 +25,10 @@ import java.util.TreeMap;
  * @param nodes the node directories, which have the ring's records
  */
 public record NodeCopies(List<Path> logs, List<Path> journals, List<Path> nodes) {
-  /** Passes over the directory of a node that has neither, so that a pattern may name all nodes. */
+  /**
+   * Sorts each path by what it holds. It accepts a node's directory that has neither a device's log
+   * nor a journal, so that a shell pattern may name all nodes.
+   */
   public static NodeCopies of(List<Path> paths) throws IOException {
     NodeCopies copies = new NodeCopies(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     for (Path path : paths) {

@@ -11,19 +11,26 @@ import java.security.PublicKey;
 import java.util.Optional;
 
 /**
- * Reads and writes a requester's copies of one key's OpenPGP certificate. A read-only directory
- * keeps nothing new.
+ * Reads and writes a requester's copies of one key's OpenPGP certificate. It skips writes if the
+ * directory is read-only.
  *
  * @param directory the requester's; a CI job has none
  */
 public record KeptCopies(Optional<Path> directory, PublicKey key) {
-  /** The two files. They are apart because the first may hold a coordinator's unchecked answer. */
+  /**
+   * Names the two files that are kept for a key. They are separate because the first may hold a
+   * coordinator's unchecked answer.
+   */
   public enum Kind {
     /**
-     * The self-signed packets. Early releases wrote anything there, so it is rebuilt before use.
+     * Holds the self-signed packets. Readers filter it again, because early releases stored
+     * unchecked packets in it.
      */
     SELF_SIGNED(".pgp"),
-    /** The whole certificate, if that is more. It comes only from trusted sources. */
+    /**
+     * Holds the whole certificate, if it has more than the self-signed packets. It is written only
+     * from trusted sources.
+     */
     WHOLE("-whole.pgp");
 
     private final String suffix;

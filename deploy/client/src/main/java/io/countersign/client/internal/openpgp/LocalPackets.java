@@ -19,7 +19,10 @@ final class LocalPackets {
 
   private LocalPackets() {}
 
-  /** Returns the other packets. A user ID, photo or subkey goes with the last of its signatures. */
+  /**
+   * Returns the packets that are not local. It also removes a user ID, photo or subkey whose
+   * signatures were all local.
+   */
   static List<KeyPacket> removedFrom(List<KeyPacket> packets) {
     List<KeyPacket> kept = new ArrayList<>();
     int start = 0;
@@ -32,9 +35,10 @@ final class LocalPackets {
     return kept;
   }
 
-  /** Filters one part with its signatures. */
+  /** Returns the exportable packets of one key, user ID or photo and its signatures. */
   private static List<KeyPacket> exportable(List<KeyPacket> part) {
-    // A revoker's revocation counts only beside the signature that names it.
+    // Keep the signature that names a sensitive revoker if the key is revoked, because that
+    // revoker's revocation does not count without it.
     boolean revoked = part.stream().anyMatch(KeyPacket::isKeyRevocation);
     List<KeyPacket> all = part.stream().filter(one -> one.tag() != PacketTags.TRUST).toList();
     List<KeyPacket> kept = all.stream().filter(one -> !isLocal(one, revoked)).toList();
@@ -47,8 +51,9 @@ final class LocalPackets {
   }
 
   /**
-   * Reads the subpackets of a signature of any algorithm, which the library would refuse. The
-   * revocation of a key or subkey is never local.
+   * Returns true for a signature that is marked as local. It parses the subpackets itself, because
+   * the library refuses signatures of unknown algorithms. The revocation of a key or subkey is
+   * never local.
    */
   private static boolean isLocal(KeyPacket packet, boolean revoked) {
     if (packet.tag() != PacketTags.SIGNATURE) {

@@ -17,7 +17,8 @@ import org.bouncycastle.util.Arrays;
 /**
  * Writes and reads a whole OpenPGP certificate under a requester's signature. Other people's
  * certifications cannot be verified without their keys, so this signature is what stops a
- * coordinator from adding its own. It counts only from a requester who may use the admin key.
+ * coordinator from adding its own. Readers accept the signature only from a requester who may use
+ * the admin key.
  *
  * <p>The copy is a JWS in a private packet, which follows the self-signed packets in the ring's
  * copy. Its payload is a version byte and the certificate.
@@ -51,14 +52,18 @@ public final class SignedCopy {
    * Returns what a coordinator stores: the self-signed packets, and the last signed copy if there
    * is room for it.
    *
-   * @param copies the stored and the uploaded packets, which make up the certificate
+   * @param copies holds the stored packets and then the uploaded ones, from which {@code
+   *     certificate} was read
    */
   public static Octets stored(OpenPgpCertificate certificate, Octets copies) {
     byte[] own = certificate.selfSigned();
     return last(copies).flatMap(copy -> appended(own, copy)).orElse(Octets.of(own));
   }
 
-  /** Returns the certificate in the signed copy of a coordinator's answer, if that counts. */
+  /**
+   * Returns the whole certificate from a coordinator's answer, if a requester who may use the admin
+   * key has signed it.
+   */
   static Optional<OpenPgpCertificate> in(Ring ring, Octets stored) {
     try {
       return last(stored)

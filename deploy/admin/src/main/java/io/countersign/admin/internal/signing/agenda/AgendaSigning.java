@@ -41,7 +41,7 @@ public final class AgendaSigning {
   private final List<AgendaPart> parts;
   private final List<Path> written = new ArrayList<>();
 
-  /** The approval of the holder who asks. */
+  /** Takes the approval of the holder who runs the command. */
   @FunctionalInterface
   public interface OwnApproval {
     /**
@@ -50,7 +50,7 @@ public final class AgendaSigning {
     void give(String request) throws IOException, InterruptedException;
   }
 
-  /** The finder of the directory for the results. */
+  /** Supplies the directory for the results, once there are some to write. */
   @FunctionalInterface
   public interface Destination {
     Path folder() throws IOException;
@@ -59,7 +59,7 @@ public final class AgendaSigning {
   /**
    * The state of an agenda.
    *
-   * @param reply of the request that is in the way, or else of the last one
+   * @param reply is that of the batch with the worst outcome, so it is done only if all are
    * @param files those that were written. They may be some of all, if one key's batch has failed
    */
   public record Result(Reply reply, List<Path> files) {}
@@ -127,7 +127,8 @@ public final class AgendaSigning {
     try {
       approval.give(open.get().id());
     } catch (RuntimeException notGiven) {
-      // The others could sign what the asker has rejected. A resumed agenda may hold approvals.
+      // Withdraw a new agenda, or the others could sign what the asker has rejected. Keep a
+      // resumed one, because it may have approvals already.
       if (requests.isResumed()) {
         say(
             "the agenda stays open. To end it, run 'countersign request cancel %s'"

@@ -32,8 +32,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the ring for one signature whose parts the devices seal to this process, and combines them.
- * If a part is wrong, it names the device and asks again without it. An instance is used once.
+ * Asks the ring for one signature, and combines its parts here. The devices seal (encrypt) their
+ * parts to a {@link SealKey}, so that nobody else learns the signature. If a part is wrong, it
+ * names the device and asks again without it. An instance is used once.
  */
 final class SealedRequest {
   private static final int NOT_FOUND = 404;
@@ -55,7 +56,7 @@ final class SealedRequest {
   private @Nullable Seal drawn;
 
   /**
-   * Sends nothing yet.
+   * Sets up the request, which {@link #sign} sends.
    *
    * @param file the pending file, with which a later run resumes the request
    */
@@ -129,7 +130,10 @@ final class SealedRequest {
     return access.pending().create(access.spec(key, item, parallel), drawn);
   }
 
-  /** Cancels and forgets this command's earlier request if it is not sealed to the key at hand. */
+  /**
+   * Cancels this command's earlier request and deletes its pending file, unless {@code secret} can
+   * decrypt its result.
+   */
   private void abandonUnlessOpenedBy(SealKey secret, Map<String, String> inputs)
       throws IOException, InterruptedException {
     Optional<SignedRequest> earlier =
@@ -169,6 +173,10 @@ final class SealedRequest {
     }
   }
 
+  /**
+   * Sends the request, waits, and decrypts and combines the parts. If a device gave a wrong part,
+   * it makes {@link #sign} ask again without that device.
+   */
   private Reply submit(
       PreparedRequest pending, SealKey secret, Duration wait, Consumer<Answer> seen)
       throws IOException, InterruptedException {

@@ -36,10 +36,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Reviews one batch of a meeting's agenda by the bytes that it would have signed, and cuts nothing.
- * Signatures over OpenPGP keys are grouped by their effect, with the gravest first, so that a new
- * subkey cannot hide among hundreds of certifications. Each line of a user ID is quoted and
- * indented, so that it cannot pass for a fingerprint or a heading.
+ * Builds the sheet that approvers read for one batch of a meeting's agenda. The sheet is made from
+ * the bytes to be signed, and is never shortened. Signatures over OpenPGP keys are grouped by their
+ * effect, with the gravest first, so that a new subkey cannot hide among hundreds of
+ * certifications. Each line of a user ID is quoted and indented, so that it cannot pass for a
+ * fingerprint or a heading.
  */
 public final class AgendaReview {
   private static final String INDENT = "    ";
@@ -76,7 +77,10 @@ public final class AgendaReview {
   private final Set<String> warnings = new LinkedHashSet<>();
   private Optional<KeyStatement.Key> primary = Optional.empty();
 
-  /** The heading and the key of the last certification, under which further user IDs go. */
+  /**
+   * Holds the heading and the fingerprint of the last certification, so that a key with several
+   * user IDs is printed once.
+   */
   private String lastCertified = "";
 
   private AgendaReview(Signer signer, Optional<OpenPgpCertificate> known) {
@@ -136,6 +140,7 @@ public final class AgendaReview {
     return review.finish(packets.size());
   }
 
+  /** Returns the certificate in a file that this key has signed as its primary key. */
   private static Optional<OpenPgpCertificate> certificateOf(PublicKey key, Octets file) {
     try {
       return OpenPgpCertificate.readAll(file.toByteArray()).stream()
@@ -178,7 +183,10 @@ public final class AgendaReview {
     }
   }
 
-  /** Returns true if the heading and the rows of its effect say all that a statement says. */
+  /**
+   * Returns true if a statement can be listed in short form, under a shared heading. Any other is
+   * shown in full, because the short form would leave out some of its effect.
+   */
   private boolean isUsual(KeyStatement said) {
     if (KeySignatureReview.isPostdated(signer, said) || !said.unusual().isEmpty()) {
       return false;
