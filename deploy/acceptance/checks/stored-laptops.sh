@@ -11,6 +11,10 @@ mv "$work"/files/laptops/* "$work"
 laptop_new bo cy
 frozen=$(cat "$work/files/frozen-at")
 
+run_on bo 0 status
+has_line 'the CRL of key root' "$work/said" || fail "status does not show the stored CRL: $(cat "$work/said")"
+run_on bo 0 'key public primary --as openpgp -o key.asc'
+
 open_meeting "$(date --utc --date "@$((frozen + 365 * 86400))" +%F)" cy bo
 agree 'ca crl --key root --days 400'
 has_line '^CRL 2,' "$work/said" || fail "the CRL does not follow that of the missed meeting: $(cat "$work/said")"
