@@ -35,15 +35,23 @@ public final class LaptopFindings {
                     laptop -> isDeviceDown(laptop, finding) || isCoordinatorDown(laptop, finding)));
     int present = all.size() - absent.size();
     boolean hasMajority = 2 * present > all.size();
+    // An absent laptop may bring the missing vote, which is better than starting a new group.
+    boolean isServed =
+        findings.stream().noneMatch(finding -> finding.has(FindingCause.NO_COORDINATOR_SERVES));
+    String effect;
+    if (!hasMajority) {
+      effect = "a meeting needs %d of the %d laptops".formatted(all.size() / 2 + 1, all.size());
+    } else if (isServed) {
+      effect = "the meeting can sign, but cannot make new shares";
+    } else {
+      effect = "one more is needed if a present laptop's coordinator has no vote";
+    }
     result.add(
         Finding.of(
             FindingCause.LAPTOP_ABSENT,
             Wording.of("laptop", absent.stream().map(Laptop::name).toList()),
-            hasMajority ? Finding.State.ADVICE : Finding.State.NEEDS_STEP,
-            hasMajority
-                ? "absent; the meeting can sign, but cannot make new shares"
-                : "absent; a meeting needs %d of the %d laptops"
-                    .formatted(all.size() / 2 + 1, all.size()),
+            hasMajority && isServed ? Finding.State.ADVICE : Finding.State.NEEDS_STEP,
+            "absent; " + effect,
             Cures.START_MEETING.at(absent.get(0).name()).onlyIf("its holder is here")));
     return result;
   }

@@ -62,6 +62,20 @@ class LaptopRingIT {
   }
 
   @Test
+  void aMajorityWithoutALeaderIsNotToldThatItCanSign() {
+    Finding.State fault = Finding.State.NEEDS_STEP;
+    List<Finding> found =
+        List.of(
+            Finding.of(FindingCause.NO_COORDINATOR_SERVES, "coordinators", fault, "none serves"),
+            Finding.of(FindingCause.COORDINATOR_DOWN, "coordinator cy-laptop-coordinator", fault, "down"));
+
+    assertThat(LaptopFindings.explain(RING, found))
+        .filteredOn(one -> one.has(FindingCause.LAPTOP_ABSENT))
+        .singleElement()
+        .matches(one -> one.state() == fault && !one.text().contains("can sign"));
+  }
+
+  @Test
   void aDeviceThatIsDownBesideItsRunningCoordinatorIsAFault() {
     Assessment found = assess(List.of("cy-laptop"), List.of());
 
