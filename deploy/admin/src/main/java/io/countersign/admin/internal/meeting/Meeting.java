@@ -20,6 +20,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.io.DaemonThreads;
+import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.internal.text.Plural;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -149,7 +150,7 @@ public final class Meeting {
         round(List.of());
         report(present()).opening(known, expiries(), now()).forEach(listener::progress);
         listener.progress(
-            "Leave this running, and work in another terminal. To finish, one holder runs: countersign key meeting end");
+            "Leave this running. In another terminal, one holder runs 'countersign key meeting sign AGENDA', and to finish: countersign key meeting end");
         while (!isEnding()) {
           round(hasMajority() ? List.of() : List.of(NO_MAJORITY));
           if (hasMajority()) {
@@ -165,11 +166,20 @@ public final class Meeting {
     }
     own.updateParties();
     List<String> lines = new ArrayList<>(report(atTheEnd).closing(withoutVote, expiries(), now()));
-    if (minutes.isPresent()) {
-      lines.addAll(minutes.get().complete(own.laptop(), atTheEnd));
-    }
+    lines.addAll(completeMinutes(atTheEnd));
     conclude(lines);
-    return withoutVote.isEmpty();
+    return lines.stream().noneMatch(MeetingReport::needsStep);
+  }
+
+  /** Completes the minutes, and returns the lines that say where they are, or what has failed. */
+  private List<String> completeMinutes(List<Laptop> present) throws InterruptedException {
+    try {
+      return minutes.isEmpty() ? List.of() : minutes.get().complete(own.laptop(), present);
+    } catch (IOException | AdminException e) {
+      return List.of(
+          "%s (%s). Correct that, and run 'countersign key meeting end' again"
+              .formatted(MeetingReport.UNFINISHED_MINUTES, Name.printable(Causes.of(e))));
+    }
   }
 
   /**

@@ -6,6 +6,7 @@ import io.countersign.admin.Listener;
 import io.countersign.admin.internal.minutes.MeetingMinutes;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Deadline;
+import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.internal.net.MeetingHosts;
 import io.countersign.protocol.internal.net.Network;
@@ -64,6 +65,7 @@ public final class MeetingEnd {
         List<String> lines =
             new ArrayList<>(List.of("No meeting runs on " + own.laptop().name() + "."));
         lines.addAll(MeetingMinutes.completeInterrupted(folder, session, own.laptop()));
+        dropUnfinishedLine(minutes);
         return lines;
       }
     }
@@ -75,6 +77,17 @@ public final class MeetingEnd {
     return minutes.toFile().lastModified() == former
         ? List.of(Meeting.LEFT_EARLY)
         : Files.readAllLines(minutes);
+  }
+
+  /**
+   * Removes the closing line about unfinished minutes, which {@code status} would go on showing.
+   */
+  private static void dropUnfinishedLine(Path closingLines) throws IOException {
+    List<String> lines =
+        new ArrayList<>(Files.exists(closingLines) ? Files.readAllLines(closingLines) : List.of());
+    if (lines.removeIf(line -> line.startsWith(MeetingReport.UNFINISHED_MINUTES))) {
+      PrivateFiles.replace(closingLines, String.join("\n", lines) + "\n");
+    }
   }
 
   private static void confirmExpiries(OwnLaptop own, Listener listener) {

@@ -28,6 +28,9 @@ record MeetingReport(
     Map<String, Attendance.Visit> visits) {
   private static final String NEEDS_STEP = "NEEDS A STEP: ";
 
+  /** The start of the closing line about minutes that could not be completed. */
+  static final String UNFINISHED_MINUTES = NEEDS_STEP + "the minutes are unfinished";
+
   /** Returns true for a closing line that says that the meeting has left the ring impaired. */
   static boolean needsStep(String line) {
     return line.startsWith(NEEDS_STEP);

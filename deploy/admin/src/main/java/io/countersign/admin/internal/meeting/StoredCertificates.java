@@ -29,20 +29,15 @@ import java.util.function.Consumer;
  */
 record StoredCertificates(Path journal, Ring ring) {
   /**
-   * Returns a key's OpenPGP certificate in binary, with only what its own keys have signed.
+   * Returns a key's OpenPGP certificate in binary, checked as one from a running coordinator.
    *
    * @throws FormatException if it is damaged, or the key has not signed it
    */
   Optional<Octets> openPgp(Ring.KeySet key) throws IOException {
     OpenPgpStore.Log writesNothing = (any, certificate, requester) -> {};
-    Optional<Octets> found =
-        new OpenPgpStore(ReplicatedCaStorage.filesIn(journal), ring, writesNothing)
-            .get(key)
-            .map(entry -> Octets.of(read(entry.certificate()).encoded()));
-    if (found.isPresent()) {
-      var _ = KeyCertificates.placeOf(SigningKey.of(ring, key), found.get());
-    }
-    return found;
+    return new OpenPgpStore(ReplicatedCaStorage.filesIn(journal), ring, writesNothing)
+        .get(key)
+        .map(entry -> KeyCertificates.rebuilt(ring, SigningKey.of(ring, key), entry.certificate()));
   }
 
   private static OpenPgpCertificate read(Octets certificate) {

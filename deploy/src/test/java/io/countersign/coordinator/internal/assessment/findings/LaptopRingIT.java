@@ -67,7 +67,8 @@ class LaptopRingIT {
     List<Finding> found =
         List.of(
             Finding.of(FindingCause.NO_COORDINATOR_SERVES, "coordinators", fault, "none serves"),
-            Finding.of(FindingCause.COORDINATOR_DOWN, "coordinator cy-laptop-coordinator", fault, "down"));
+            Finding.of(
+                FindingCause.COORDINATOR_DOWN, "coordinator cy-laptop-coordinator", fault, "down"));
 
     assertThat(LaptopFindings.explain(RING, found))
         .filteredOn(one -> one.has(FindingCause.LAPTOP_ABSENT))

@@ -68,7 +68,7 @@ public final class MeetingCommands {
         "End the meeting on all laptops, and say who has missed what.",
         "At a terminal, it first asks if something expires within a year. Each laptop then cancels"
             + " its open requests, catches up, and stops its nodes.",
-        "It exits with 5 if a present laptop's coordinator has got no vote."
+        "It exits with 5 if a present laptop's coordinator has got no vote, or the minutes are unfinished."
       },
       mixinStandardHelpOptions = true)
   int end(@Mixin RingOptions options, @Mixin Confirmation confirmation)
