@@ -100,6 +100,7 @@ nav:
       - reference/environment.md
       - reference/ci-jobs.md
       - reference/signing-list.md
+      - reference/agenda.md
       - reference/api.md
       - reference/routes.md
       - reference/exit-codes.md
