@@ -44,6 +44,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.bouncycastle.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -267,6 +268,23 @@ class MasterKeyIT {
     assertThat(findings()).isEmpty();
     assertThat(published("main.asc").find(subkey()).orElseThrow().expires())
         .isEqualTo(master.certificate.find(subkey()).orElseThrow().expires());
+  }
+
+  @Test
+  void aFileThatAlsoHoldsAKeyOfVersion6IsNotReplaced() throws Exception {
+    master.bind(offerTo(master), "2y");
+    // The packet has version 6, a time, the algorithm Ed25519, and a key of 32 bytes.
+    byte[] other = Octets.ofHex("c62a06000000011b00000020" + "01".repeat(32)).toByteArray();
+    byte[] both = Arrays.concatenate(master.certificate.encoded(), other);
+    Path archive = write("keys/archive.gpg", both);
+    Path own = write("keys/main.asc", both);
+    Path result = master.export("result.asc");
+
+    assertThat(new SubkeyAdoption(requests, KEY, result, project).supersedes(own)).isFalse();
+    Files.delete(own);
+    adopt(result);
+    assertThat(archive).hasBinaryContent(both);
+    assertThat(said).anyMatch(line -> line.contains("archive.gpg holds other keys too"));
   }
 
   @Test

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.bouncycastle.bcpg.PacketTags;
 
 /**
  * Fetches, checks and uploads the OpenPGP certificates of a ring's keys. The coordinator stores
@@ -342,6 +343,14 @@ public record KeyCertificates(RingAccess access) {
 
   public static boolean isOpenPgp(String format) {
     return FormatGroup.OPENPGP.formats().stream().anyMatch(format::equalsIgnoreCase);
+  }
+
+  /** Counts the different primary keys in a file, including those of unknown versions. */
+  public static long countIn(byte[] file) {
+    return KeyPacket.split(file).stream()
+        .filter(packet -> packet.tag() == PacketTags.PUBLIC_KEY)
+        .distinct()
+        .count();
   }
 
   public static byte[] armored(Octets certificate) throws IOException {

@@ -66,7 +66,7 @@ public record KeyDirectory(Path project, boolean isOwn) {
    */
   static OpenPgpCertificate mergedWith(Path file, OpenPgpCertificate certificate)
       throws IOException {
-    return read(file).stream()
+    return readable(file).stream()
         .filter(old -> old.primary().fingerprint().equals(certificate.primary().fingerprint()))
         .reduce(certificate, OpenPgpCertificate::merge);
   }
@@ -87,8 +87,19 @@ public record KeyDirectory(Path project, boolean isOwn) {
         .isPresent();
   }
 
-  /** Returns the keys in a file, or none if it is missing or holds something else. */
+  /**
+   * Returns all keys in a file. It returns none if the file is missing or holds anything else, such
+   * as a key of version 6, which replacing the file would lose.
+   */
   static List<OpenPgpCertificate> read(Path file) throws IOException {
+    List<OpenPgpCertificate> all = readable(file);
+    return all.isEmpty() || all.size() == KeyCertificates.countIn(CertificateFiles.read(file))
+        ? all
+        : List.of();
+  }
+
+  /** Returns the keys in a file that can be read, and skips the others. */
+  private static List<OpenPgpCertificate> readable(Path file) throws IOException {
     try {
       return Files.isRegularFile(file)
           ? OpenPgpCertificate.readAll(CertificateFiles.read(file))
@@ -121,7 +132,7 @@ public record KeyDirectory(Path project, boolean isOwn) {
     for (Path file : keyFilesIn(project.resolve(KEYS))) {
       if (isEarlier(file, certificate)) {
         write(file, mergedWith(file, certificate), say);
-      } else if (read(file).stream().anyMatch(old -> supersedes(certificate, old))) {
+      } else if (readable(file).stream().anyMatch(old -> supersedes(certificate, old))) {
         say.accept(
             "warning: %s holds other keys too, and was not changed: build it again"
                 .formatted(file));
