@@ -21,6 +21,7 @@ import io.countersign.protocol.ceremony.internal.Laptop;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.record.TrustAnchor;
+import io.countersign.protocol.log.LogLimits;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.ByteArrayInputStream;
@@ -110,13 +111,17 @@ class MinutesIT {
 
   /** Writes Ada's minutes of both days, with one file to publish. */
   private MinutesFolder ofMeeting(String name) throws Exception {
+    return ofMeeting(name, List.of("ada", "bo"));
+  }
+
+  private MinutesFolder ofMeeting(String name, List<String> withLogs) throws Exception {
     MinutesFolder folder = new MinutesFolder(work.resolve(name));
     Files.copy(
         laptops.resolve("ada/extended.asc"),
         Files.createDirectories(folder.publish()).resolve("primary.asc"));
     var scope = new Scope(List.of("primary", "root"), "", List.of(), 0, SigningRequest.LAST_SECOND);
     MinutesWriter writer = new MinutesWriter(folder, scope, "0".repeat(32), Listener.SILENT);
-    for (String holder : List.of("ada", "bo")) {
+    for (String holder : withLogs) {
       writer.addCopy(rings, StoredLog.of(rings.latest(), device(holder)));
     }
     writer.addEvidence(rings, MinutesWriter.journalsIn(journal("ada")));
@@ -214,23 +219,49 @@ class MinutesIT {
   }
 
   @Test
-  void onlyTheRingsFingerprintOrAKeyThatSignedVerifiesThem() throws Exception {
+  void onlyTheRingsFingerprintProvesThemComplete() throws Exception {
     Path folder = ofMeeting("meeting").path();
 
-    assertThat(audit(folder, "--ring", laptops.resolve("ada/master.asc"))).isZero();
-    assertThat(audit(folder, "--ring", laptops.resolve("ada/root.pem"))).isZero();
+    assertThat(audit(folder, "--ring", laptops.resolve("ada/master.asc"))).isEqualTo(12);
+    assertThat(audit(folder, "--ring", laptops.resolve("ada/root.pem"))).isEqualTo(12);
     assertThat(audit(folder, "--ring", "0".repeat(64))).isEqualTo(6);
     assertThat(audit(folder)).isEqualTo(1);
     Minutes byKey =
         new MinutesVerifier(new MinutesFolder(folder))
             .verify(rings.latest().key("primary").orElseThrow().verificationKey());
     assertThat(String.join("\n", MinutesText.lines(byKey)))
-        .doesNotContain("PROVEN")
+        .doesNotContain("PROVEN", "complete:", "trusts:")
         .contains("ON THE WORD OF THAT RING");
+    assertThat(byKey.complete()).isFalse();
+    assertThat(byKey.completeUntil()).isZero();
+    assertThat(byKey.lacks()).singleElement().asString().contains("a public key cannot show");
 
     var _ = collect(0, "--key", "root", "--from", device("ada"), device("bo"), journal("ada"));
-    assertThat(audit(work.resolve("audit"), "--ring", laptops.resolve("ada/master.asc")))
-        .isEqualTo(12);
+    assertThat(
+            new MinutesVerifier(new MinutesFolder(work.resolve("audit")))
+                .verify(rings.latest().key("primary").orElseThrow().verificationKey())
+                .lacks())
+        .anyMatch(why -> why.contains("so it proves nothing"));
+  }
+
+  @Test
+  void aMeetingsLogsMustReachItsLastSignature() throws Exception {
+    MinutesFolder folder = ofMeeting("meeting", List.of("ada", "cy"));
+
+    assertThat(verify(folder).complete()).isFalse();
+    assertThat(verify(folder).lacks()).singleElement().asString().contains("another laptop's");
+    assertThat(audit(folder.path(), "--ring", anchor.genesis().hex())).isEqualTo(12);
+  }
+
+  @Test
+  void aLogMayEndInATornWriteButNotInALongerLine() throws Exception {
+    Path log = ofMeeting("meeting").logs().resolve("bo-laptop");
+    Path file = log.resolve("log-000001.jsonl");
+    Files.write(file, new byte[LogLimits.BATCH_OCTETS], StandardOpenOption.APPEND);
+    assertThat(StoredLog.of(rings.latest(), log).device()).isEqualTo("bo-laptop");
+
+    Files.write(file, new byte[1], StandardOpenOption.APPEND);
+    assertThatThrownBy(() -> StoredLog.of(rings.latest(), log)).hasMessageContaining("longer line");
   }
 
   @Test
@@ -276,9 +307,10 @@ class MinutesIT {
 
   @Test
   void twoOfThreeLogsProveAPeriodUpToTheEarlierOnesEnd() throws Exception {
-    Minutes stale = collect(0, "--from", device("ada"), device("cy"), journal("ada"));
+    Minutes stale = collect(12, "--from", device("ada"), device("cy"), journal("ada"));
     assertThat(stale.entries()).hasSize(5);
-    assertThat(MinutesText.verdict(stale).getLast()).endsWith("up to 2027-01-06T12:01:38Z");
+    assertThat(stale.complete()).isFalse();
+    assertThat(MinutesText.verdict(stale).getLast()).contains("beyond 2027-01-06T12:01:38Z");
 
     assertThat(
             collect(

@@ -2,6 +2,7 @@ package io.countersign.admin.internal.minutes;
 
 import io.countersign.admin.internal.file.EvidenceFiles;
 import io.countersign.admin.internal.incidents.devicelog.Coverage;
+import io.countersign.admin.internal.incidents.devicelog.DeviceLogs;
 import io.countersign.admin.internal.minutes.Minutes.Entry;
 import io.countersign.admin.internal.minutes.Minutes.Proof;
 import io.countersign.client.internal.DocumentDigests;
@@ -65,11 +66,17 @@ final class MinutesCheck {
   private final Set<String> keysThatSigned = new HashSet<>();
   private final List<String> lacks = new ArrayList<>();
   private final List<String> faults = new ArrayList<>();
+  private boolean isRingTrusted = true;
 
   MinutesCheck(MinutesFolder folder, MinutesIndex index, RingHistory rings) {
     this.folder = folder;
     this.index = index;
     this.rings = rings;
+  }
+
+  /** Makes {@link #run} take no proof from the logs, because their ring may be invented. */
+  void distrustRing() {
+    isRingTrusted = false;
   }
 
   /**
@@ -86,7 +93,8 @@ final class MinutesCheck {
     }
     List<Entry> entries = new ArrayList<>();
     Set<String> logged = new HashSet<>();
-    Coverage coverage = readLogs(entries, logged);
+    DeviceLogs logs = new KeptLogs(folder.logs(), ring, rings.records(), index.nonce()).kept();
+    Coverage coverage = readLogs(logs, entries, logged);
     for (Entry one : proven.values()) {
       boolean isLogged = logged.contains(one.request().id());
       if (isLogged || (index.since() <= one.time() && one.time() <= index.until())) {
@@ -99,7 +107,7 @@ final class MinutesCheck {
       }
     }
     entries.sort(Comparator.comparingLong(Entry::time).thenComparing(one -> one.request().under()));
-    noteGapsOf(coverage);
+    noteGapsOf(coverage, endToReach(entries, logged, logs));
     boolean complete = lacks.isEmpty() && faults.isEmpty();
     noteMissingEvidence(entries);
     MinutesIndex.Attendance meeting = index.meeting();
@@ -122,8 +130,8 @@ final class MinutesCheck {
         publish,
         entries,
         complete,
-        coverage.until() < index.since() ? 0 : coverage.until(),
-        coverage.trusts(),
+        !isRingTrusted || coverage.until() < index.since() ? 0 : coverage.until(),
+        isRingTrusted ? coverage.trusts() : List.of(),
         coverage.logs(),
         lacks,
         faults);
@@ -139,26 +147,24 @@ final class MinutesCheck {
   }
 
   /** Notes the id of each logged request, and adds an entry for each that has no evidence. */
-  private Coverage readLogs(List<Entry> entries, Set<String> logged)
+  private Coverage readLogs(DeviceLogs logs, List<Entry> entries, Set<String> logged)
       throws IOException, InterruptedException {
     try {
-      return new KeptLogs(folder.logs(), rings.latest(), rings.records(), index.nonce())
-          .kept()
-          .cover(
-              index.scope(),
-              (one, couldSign) -> {
-                logged.add(one.request().id());
-                if (!proven.containsKey(one.request().id())) {
-                  entries.add(
-                      new Entry(
-                          one.request(),
-                          one.time(),
-                          couldSign ? Proof.LOGGED : Proof.UNFINISHED,
-                          "",
-                          one.approvers(),
-                          one.devices()));
-                }
-              });
+      return logs.cover(
+          index.scope(),
+          (one, couldSign) -> {
+            logged.add(one.request().id());
+            if (!proven.containsKey(one.request().id())) {
+              entries.add(
+                  new Entry(
+                      one.request(),
+                      one.time(),
+                      couldSign ? Proof.LOGGED : Proof.UNFINISHED,
+                      "",
+                      one.approvers(),
+                      one.devices()));
+            }
+          });
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
@@ -252,13 +258,44 @@ final class MinutesCheck {
     }
   }
 
+  /**
+   * Returns the time that the logs must reach: the period's end, or else its last signature.
+   *
+   * <p>A device seals its log before the coordinator dates the signature, and by another clock, so
+   * the logs may end a little earlier. That does not excuse a meeting's logs that lack the
+   * signature, since they are read last. An auditor's excerpts need only reach the period's start:
+   * the ring signs on after they are read, and an idle device's last seal is minutes old.
+   */
+  private long endToReach(List<Entry> entries, Set<String> logged, DeviceLogs logs) {
+    if (hasEnd()) {
+      return index.until();
+    }
+    boolean isMeeting = index.meeting() != null;
+    if (!isMeeting && logs.stored().isEmpty()) {
+      return index.since();
+    }
+    return entries.stream()
+        .filter(one -> one.proof() != Proof.UNFINISHED)
+        .mapToLong(one ->
+            isMeeting && !logged.contains(one.request().id()) ? one.time() + 1 : one.time() - SKEW)
+        .reduce(index.since(), Math::max);
+  }
+
   /** Notes each reason why the period may have further signatures. */
-  private void noteGapsOf(Coverage coverage) {
+  private void noteGapsOf(Coverage coverage, long end) {
     lacks.addAll(coverage.reasons());
-    if (lacks.isEmpty() && coverage.until() < (hasEnd() ? index.until() : index.since())) {
+    if (lacks.isEmpty() && coverage.until() < end) {
       lacks.add(
-          "too few logs reach beyond %s: collect the minutes again later, or end the period there with --until"
-              .formatted(Instant.ofEpochSecond(coverage.until())));
+          "too few logs reach beyond %s: %s"
+              .formatted(
+                  Instant.ofEpochSecond(coverage.until()),
+                  index.meeting() == null
+                      ? "collect the minutes again later, or end the period there with --until"
+                      : "take another laptop's minutes, or collect them with 'countersign audit minutes --output'"));
+    }
+    if (!isRingTrusted) {
+      lacks.add(
+          "a public key cannot show that nothing else was signed: give --ring the ring's fingerprint");
     }
     if (!index.requester().isEmpty() && hasOtherRequesters(rings.latest())) {
       lacks.add(

@@ -93,7 +93,8 @@ public final class MinutesVerifier {
 
   /**
    * Verifies the minutes with only one of the ring's public keys. That proves this key's
-   * signatures, but not the ring, since anybody can write records that list a public key.
+   * signatures, but not the ring, since anybody can write records that list a public key. The
+   * result is therefore never complete.
    */
   public Minutes verify(PublicKey trusted) throws IOException, InterruptedException {
     RingHistory rings =
@@ -108,6 +109,7 @@ public final class MinutesVerifier {
                     Kind.WRONG_KEY,
                     "these are the minutes of a ring that does not have this key: give --ring another key, or the ring's fingerprint"));
     MinutesCheck check = new MinutesCheck(folder, index, rings);
+    check.distrustRing();
     Minutes minutes = run(check);
     List<String> lacks = new ArrayList<>(minutes.lacks());
     if (!check.hasSignatureOf(key)) {

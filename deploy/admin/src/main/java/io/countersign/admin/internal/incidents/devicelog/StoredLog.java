@@ -9,12 +9,14 @@ import io.countersign.protocol.internal.node.LogExcerpt;
 import io.countersign.protocol.internal.node.LogQuestion;
 import io.countersign.protocol.log.FileLogStore;
 import io.countersign.protocol.log.LogHead;
+import io.countersign.protocol.log.LogLimits;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.log.LogStore;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.RecordTaker;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -74,6 +76,7 @@ public record StoredLog(String device, Path folder, LogHead head, long record) {
     try (LogStore store = FileLogStore.readOnly(folder)) {
       List<Integer> all = store.segments();
       for (int segment : all.subList(Math.max(0, all.size() - files), all.size())) {
+        requireBoundedLines(store, segment);
         try (var in =
             new BufferedReader(
                 new InputStreamReader(store.read(segment, 0), StandardCharsets.ISO_8859_1))) {
@@ -86,6 +89,28 @@ public record StoredLog(String device, Path folder, LogHead head, long record) {
       }
     }
     return last;
+  }
+
+  /**
+   * Refuses a file with a line too long to hold in memory. The limit is that of a whole batch,
+   * because a crash can leave so many bytes without a line feed in an honest log.
+   */
+  private static void requireBoundedLines(LogStore store, int segment) throws IOException {
+    try (InputStream in = store.read(segment, 0)) {
+      byte[] buffer = new byte[64 * 1024];
+      int length = 0;
+      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+        for (int i = 0; i < count; i++) {
+          length = buffer[i] == '\n' ? 0 : length + 1;
+          if (length > LogLimits.BATCH_OCTETS) {
+            throw new AdminException(
+                AdminException.Reason.LOCAL,
+                store.name(segment)
+                    + " has a longer line than any device writes: give an unchanged copy of the log");
+          }
+        }
+      }
+    }
   }
 
   /** Returns a line's entry, or empty if the line is unfinished or damaged. */
