@@ -39,15 +39,16 @@ verify_safe "$work"/{ada,ben,cy,dee,eve,restored} "$(minutes_of ada)" "$(minutes
 send ada master.asc dee
 send ada root.pem dee
 
-gather 2031-04-06 10.1.1 ada online user
+gather 2031-04-07 10.1.1 ada online user
 says ada 2 'countersign request list' 'no meeting is open'
 says ada 0 'countersign status' 'between meetings: good' '2030-03-04  eve-laptop' 'the CA certificate of key root'
 write_agenda
 follow 'meeting check'
 contains "$(output 'meeting check' ada)" "${values[SUBKEY]}" "${developers[@]}"
 
-gather 2031-04-07 10.1.1 online user
 on_day 2031-04-07 198.51.100 ada ben cy
+# The laptops take the online machine's time, because its running ring cannot follow a change of its clock.
+for laptop in ada ben cy; do cp "$work/online.clock" "$work/$laptop.clock"; done
 says ada 1 'countersign key meeting start --date 2030-04-07' "this laptop's clock says 2031-04-07"
 shift_clock cy 600
 attend ada ben cy
