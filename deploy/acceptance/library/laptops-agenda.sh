@@ -46,11 +46,11 @@ verify_published() {
 # sign_repository: the online ring signs an apt repository, which must verify with the key that the meeting has published.
 sign_repository() {
   local name id
-  mkdir -p "$work"/online/dist/apt/dists/stable/main/binary-all
-  printf 'Package: example\nVersion: 1.0\nArchitecture: all\nFilename: pool/example.deb\nSize: 1\nSHA256: %s\nDescription: an example\n' \
-    "$(printf x | sha256sum | cut -c 1-64)" >"$work/online/dist/apt/dists/stable/main/binary-all/Packages"
-  on online 'mkdir dist/apt/pool && printf x >dist/apt/pool/example.deb &&
-    apt-ftparchive -o APT::FTPArchive::Release::Suite=stable release dist/apt/dists/stable >Release && mv Release dist/apt/dists/stable && cp -r dist own'
+  mkdir -p "$work"/online/{example/DEBIAN,dist/apt/{pool,dists/stable/main/binary-all}}
+  printf 'Package: example\nVersion: 1.0\nArchitecture: all\nMaintainer: Example <archive@example.org>\nDescription: an example\n' >"$work/online/example/DEBIAN/control"
+  says online 0 'chmod 755 example/DEBIAN && dpkg-deb --root-owner-group --build example dist/apt/pool && cd dist/apt &&
+    apt-ftparchive packages pool >dists/stable/main/binary-all/Packages &&
+    apt-ftparchive -o APT::FTPArchive::Release::Suite=stable release dists/stable >~/Release && mv ~/Release dists/stable && cp -r ~/dist ~/own'
   says online 4 'countersign sign --list signing.conf --wait 0'
   id=$(grep -oE '[0-9a-f]{64}' "$work/said" | tail -n 1)
   for name in ada alan; do
