@@ -9,21 +9,36 @@ import io.countersign.admin.internal.signing.agenda.Agenda;
 import io.countersign.admin.internal.signing.agenda.AgendaSigning;
 import io.countersign.client.Outcome;
 import io.countersign.client.SigningOptions;
+import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Patience;
 import io.countersign.client.internal.Reply;
 import io.countersign.client.internal.openpgp.KeyCertification;
+import io.countersign.client.internal.openpgp.KeySignature;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.bouncycastle.bcpg.HashAlgorithmTags;
+import org.bouncycastle.bcpg.MPInteger;
+import org.bouncycastle.bcpg.SignaturePacket;
+import org.bouncycastle.bcpg.SignatureSubpacket;
+import org.bouncycastle.bcpg.sig.IssuerKeyID;
+import org.bouncycastle.bcpg.sig.SignatureCreationTime;
+import org.bouncycastle.openpgp.PGPPublicKey;
+import org.bouncycastle.openpgp.PGPSignature;
+import org.bouncycastle.util.Arrays;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,18 +71,22 @@ class AgendaSigningIT {
     var first =
         new KeyCertification(
             ring.access.key("main"), SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, "Old");
+    master = first.attach(value(first.toBeSigned()));
+  }
+
+  private static Octets value(ToBeSigned bytes) throws Exception {
     Reply signed =
         new Reply(
             Outcome.DONE,
             ring.access
                 .submitter()
                 .run(
-                    ring.access.request("main", first.toBeSigned(), SigningOptions.DEFAULT),
-                    first.toBeSigned().content(),
+                    ring.access.request("main", bytes, SigningOptions.DEFAULT),
+                    bytes.content(),
                     Optional.empty(),
                     ServedRing.TIMEOUT,
                     seen -> {}));
-    master = first.attach(signed.signature());
+    return signed.signature();
   }
 
   @BeforeEach
@@ -147,6 +166,61 @@ class AgendaSigningIT {
     assertThat(key.userIds()).extracting(OpenPgpCertificate.UserId::text).containsExactly("New");
     assertThat(key.primary().expires()).isPresent();
     assertThat(folder.resolve("agenda.conf.pending")).doesNotExist();
+  }
+
+  /** Returns the master key with a self-signed photo of 40 KiB, which the ring's copy omits. */
+  private static byte[] withLargePhoto() throws Exception {
+    OpenPgpCertificate certificate = OpenPgpCertificate.readOne(master);
+    PGPPublicKey key = certificate.primary().packet();
+    byte[] body = key.getPublicKeyPacket().getEncodedContents();
+    String photo = "0000a000" + "ff00009ffb64" + "00".repeat(0xa000 - 6);
+    byte[] over =
+        Octets.ofHex("99%04x%sd1%s".formatted(body.length, Octets.of(body).hex(), photo))
+            .toByteArray();
+    SignatureSubpacket[] fields = {
+      new SignatureCreationTime(false, Date.from(Instant.now())),
+      new IssuerKeyID(false, key.getKeyID())
+    };
+    byte[] hashed =
+        Arrays.concatenate(
+            over, certification(key, fields, new byte[2], BigInteger.ONE).getSignatureTrailer());
+    Octets value =
+        value(
+            ToBeSigned.of(
+                KeySignature.NAME + "add a photo",
+                Purposes.DOCUMENT,
+                SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256,
+                hashed));
+    byte[] start = Arrays.copyOf(Octets.of(hashed).sha256().toByteArray(), 2);
+    return Arrays.concatenate(
+        certificate.encoded(),
+        Octets.ofHex("d1ff" + photo).toByteArray(),
+        certification(key, fields, start, new BigInteger(1, value.toByteArray())).getEncoded());
+  }
+
+  private static SignaturePacket certification(
+      PGPPublicKey key, SignatureSubpacket[] fields, byte[] digestStart, BigInteger value) {
+    return new SignaturePacket(
+        PGPSignature.POSITIVE_CERTIFICATION,
+        key.getKeyID(),
+        key.getAlgorithm(),
+        HashAlgorithmTags.SHA256,
+        fields,
+        new SignatureSubpacket[0],
+        digestStart,
+        new MPInteger[] {new MPInteger(value)});
+  }
+
+  @Test
+  void extendsAKeyWithALargePhoto() throws Exception {
+    Agenda agenda = agenda("New");
+    Files.write(folder.resolve("master.asc"), withLargePhoto());
+
+    Path written = sign(agenda, NO_CARD, () -> folder).files().getFirst();
+
+    assertThat(OpenPgpCertificate.readOne(Files.readAllBytes(written)).photos(Instant.now()))
+        .singleElement()
+        .matches(one -> one.certification().getHashedSubPackets().getKeyExpirationTime() > 0);
   }
 
   @Test

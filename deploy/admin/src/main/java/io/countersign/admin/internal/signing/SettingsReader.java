@@ -28,10 +28,14 @@ import java.util.regex.Pattern;
  * with its line.
  */
 public abstract class SettingsReader {
-  /** A setting's name as group 1, or else quoted text, a comment, a word or a brace. */
+  /**
+   * Matches a setting's name as group 2, or else quoted text, a comment, a word or a brace. HOCON
+   * needs no equals sign between a name and an opening brace.
+   */
   private static final Pattern TOKEN =
       Pattern.compile(
-          "\"?([\\w-]++)\"?\\s*+[=:]|\"\"\"(?s:.*?)\"\"\"|\"(?:[^\"\\\\]++|\\\\.)*+\"|(?:#|//)[^\\n]*+|[\\w-]++|[{}]");
+          "(\"?)([\\w.-]++)\\1(?=(?:\\s++|(?:#|//)[^\\n]*+)*+[=:{])"
+              + "|\"\"\"(?s:.*?)\"\"\"|\"(?:[^\"\\\\]++|\\\\.)*+\"|(?:#|//)[^\\n]*+|[\\w.-]++|[{}]");
 
   protected final Path file;
 
@@ -69,11 +73,24 @@ public abstract class SettingsReader {
         open.push(new HashSet<>());
       } else if (token.group().equals("}") && open.size() > 1) {
         open.pop();
-      } else if (token.group(1) != null && !open.element().add(token.group(1))) {
+      } else if (token.group(2) != null && !addNew(open.element(), token.group(2))) {
         throw mistake(
-            lineAt(text, token.start()), "'" + token.group(1) + "' is set twice: set it once");
+            lineAt(text, token.start()), "'" + token.group(2) + "' is set twice: set it once");
       }
     }
+  }
+
+  /**
+   * Records a setting's name, and returns false if it was set before. A path such as {@code
+   * crl.key} also conflicts with {@code crl} as a whole.
+   */
+  private static boolean addNew(Set<String> seen, String name) {
+    int dot = name.indexOf('.');
+    if (dot < 0) {
+      return seen.add(name) && !seen.contains(name + ".");
+    }
+    seen.add(name.substring(0, dot + 1));
+    return seen.add(name) && !seen.contains(name.substring(0, dot));
   }
 
   private static int lineAt(String text, int index) {

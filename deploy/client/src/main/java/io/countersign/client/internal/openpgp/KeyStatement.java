@@ -26,18 +26,21 @@ import org.bouncycastle.openpgp.PGPSignature;
  *
  * @param target the key that it is about: a subkey, or else the primary key
  * @param userId untrusted text; empty unless the act is about one
+ * @param rawUserId the bytes of that user ID or photo
  * @param isPhoto true if it is about a photo or another user attribute, which {@code userId} names
  * @param expires of the target
  * @param ends when the signature itself expires
  * @param uses absent if the signature does not limit them
  * @param reason of a revocation; it ends with untrusted text
- * @param unusual the numbers of the subpackets that have a further effect, or an unknown one
+ * @param unusual the numbers of the subpackets that have a further effect or an unknown one, or
+ *     that are too long for their purpose
  */
 public record KeyStatement(
     Act act,
     Key primary,
     Key target,
     String userId,
+    Octets rawUserId,
     boolean isPhoto,
     Instant time,
     Optional<Instant> expires,
@@ -95,6 +98,15 @@ public record KeyStatement(
       List.of("certify", "sign", "encrypt messages", "encrypt storage", "be split", "authenticate");
 
   private static final int TRAILER_EDGE_BYTES = 6;
+  private static final int MAX_FIELD_BYTES = 64;
+
+  /** Leaves room for the back-signature of an RSA-4096 subkey. */
+  private static final int MAX_BACK_SIGNATURE_BYTES = 768;
+
+  private static final String SALT_NAME = "salt@notations.sequoia-pgp.org";
+
+  /** Counts a notation's header of 8 bytes, its name, and Sequoia's 32 random bytes. */
+  private static final int SALT_BYTES = 8 + SALT_NAME.length() + 32;
 
   /**
    * Parses the bytes that a key signature hashes. Returns empty unless every byte is accounted for,
@@ -136,14 +148,13 @@ public record KeyStatement(
     Key primary = key(in);
     Key target =
         Set.of(Act.BIND, Act.ACCEPT_PRIMARY, Act.REVOKE_SUBKEY).contains(act) ? key(in) : primary;
-    String userId = "";
+    Octets raw = Octets.of(new byte[0]);
     boolean isPhoto = false;
     if (act == Act.CERTIFY || act == Act.REVOKE_USER_ID) {
       byte prefix = in.get();
       isPhoto = prefix == KeyPacket.ATTRIBUTE_PREFIX;
       require(isPhoto || prefix == KeyPacket.USER_ID_PREFIX);
-      Octets raw = Octets.of(take(in, in.getInt()));
-      userId = isPhoto ? UserIdText.ofPhoto(raw) : UserIdText.of(raw);
+      raw = Octets.of(take(in, in.getInt()));
     }
     Map<Integer, byte[]> fields = subpackets(in);
     Instant time =
@@ -153,14 +164,29 @@ public record KeyStatement(
         act,
         primary,
         target,
-        userId,
+        isPhoto ? UserIdText.ofPhoto(raw) : UserIdText.of(raw),
+        raw,
         isPhoto,
         time,
         end(fields, SignatureSubpacketTags.KEY_EXPIRE_TIME, target.created()),
         end(fields, SignatureSubpacketTags.EXPIRE_TIME, time),
         Optional.ofNullable(fields.get(SignatureSubpacketTags.KEY_FLAGS)).map(KeyStatement::usesOf),
         reasonOf(fields.getOrDefault(SignatureSubpacketTags.REVOCATION_REASON, new byte[1])),
-        fields.keySet().stream().filter(type -> !USUAL.contains(type)).sorted().toList());
+        fields.keySet().stream().filter(type -> !isUsual(type, fields)).sorted().toList());
+  }
+
+  /**
+   * Returns true if a subpacket needs no warning. One that approvers are not shown must be short,
+   * so that it cannot carry other content past them.
+   */
+  private static boolean isUsual(int type, Map<Integer, byte[]> fields) {
+    int most =
+        switch (type) {
+          case SignatureSubpacketTags.REVOCATION_REASON -> Integer.MAX_VALUE;
+          case SignatureSubpacketTags.EMBEDDED_SIGNATURE -> MAX_BACK_SIGNATURE_BYTES;
+          default -> MAX_FIELD_BYTES;
+        };
+    return USUAL.contains(type) && fields.getOrDefault(type, new byte[0]).length <= most;
   }
 
   /** Returns the end of the lifetime in a subpacket. Zero means that there is none. */
@@ -186,7 +212,7 @@ public record KeyStatement(
 
   /**
    * Reads the hashed subpackets by type. A usual type that is repeated is refused, because programs
-   * differ on which one counts.
+   * differ on which one counts. It skips one salt notation, which sq adds to each signature.
    */
   private static Map<Integer, byte[]> subpackets(ByteBuffer in) throws IOException {
     require(in.getInt(in.limit() - Integer.BYTES) == in.remaining() - TRAILER_EDGE_BYTES);
@@ -194,21 +220,26 @@ public record KeyStatement(
     byte[] area = take(in, Short.toUnsignedInt(in.getShort()));
     require(in.remaining() == TRAILER_EDGE_BYTES);
     Map<Integer, byte[]> fields = new HashMap<>();
+    boolean salted = false;
     try (SignatureSubpacketInputStream packets =
         new SignatureSubpacketInputStream(new ByteArrayInputStream(area), area.length)) {
       for (SignatureSubpacket one = packets.readPacket(); one != null; one = packets.readPacket()) {
-        // sq salts each signature with this notation.
-        boolean salt =
-            one instanceof NotationData note
-                && !note.isCritical()
-                && note.getNotationName().equals("salt@notations.sequoia-pgp.org");
-        require(
-            salt
-                || fields.put(one.getType(), one.getData()) == null
-                || !USUAL.contains(one.getType()));
+        if (!salted && isSalt(one)) {
+          salted = true;
+        } else {
+          require(
+              fields.put(one.getType(), one.getData()) == null || !USUAL.contains(one.getType()));
+        }
       }
     }
     return fields;
+  }
+
+  private static boolean isSalt(SignatureSubpacket one) {
+    return one instanceof NotationData note
+        && !note.isCritical()
+        && note.getData().length == SALT_BYTES
+        && note.getNotationName().equals(SALT_NAME);
   }
 
   private static List<String> usesOf(byte[] flags) {

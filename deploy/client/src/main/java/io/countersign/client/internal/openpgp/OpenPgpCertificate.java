@@ -345,7 +345,7 @@ public final class OpenPgpCertificate {
   }
 
   /** Returns the photos and other user attributes that are neither revoked nor expired. */
-  List<UserId> photos(Instant now) {
+  public List<UserId> photos(Instant now) {
     return photos.stream().filter(one -> !one.hasExpired(now)).toList();
   }
 

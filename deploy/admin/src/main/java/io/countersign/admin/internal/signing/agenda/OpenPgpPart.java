@@ -41,7 +41,7 @@ record OpenPgpPart(
   public List<Prepared> prepare(Instant time) throws InterruptedException {
     Map<String, String> state = new HashMap<>();
     state.put(Prepared.TIME, time.toString());
-    state.put(START, Octets.of(own.current().selfSigned()).hex());
+    state.put(START, Octets.of(own.current().encoded()).hex());
     AgendaEdits edits =
         AgendaEdits.of(
             agenda,

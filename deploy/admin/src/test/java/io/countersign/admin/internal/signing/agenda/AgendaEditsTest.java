@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.internal.signing.openpgp.SubkeySource;
 import io.countersign.client.internal.openpgp.CertificateEdits;
+import io.countersign.client.internal.openpgp.CertificateEdits.Cause;
+import io.countersign.client.internal.openpgp.Expiry;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
 import io.countersign.client.internal.openpgp.OutsideBackSignature;
 import io.countersign.client.internal.openpgp.OutsideSubkey;
+import io.countersign.deploy.review.internal.Review;
+import io.countersign.deploy.review.internal.documents.AgendaReview;
+import io.countersign.deploy.review.internal.documents.KeySignatureReview.Signer;
+import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
@@ -20,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.bouncycastle.bcpg.HashAlgorithmTags;
 import org.bouncycastle.bcpg.PublicKeyAlgorithmTags;
@@ -290,6 +297,59 @@ class AgendaEditsTest {
     assertThatThrownBy(
             () -> check("revoke = [ { subkey = %s } ]".formatted(master.primary().fingerprint())))
         .hasMessageContaining("countersign key openpgp revoke");
+  }
+
+  private CertificateEdits edits() {
+    return new CertificateEdits(master, SignatureAlgorithm.ED25519, NOW);
+  }
+
+  private static Octets hashed(List<CertificateEdits.Edit> edits) {
+    return Octets.of(edits.getFirst().signature().hashed());
+  }
+
+  /** Reviews signatures that no agenda file can ask for, but another client could. */
+  private Review review(Octets... packets) {
+    var keys = Map.of("main", master.primary().material().orElseThrow());
+    return AgendaReview.of(
+        new Signer("main", keys, NOW, Optional.empty()), List.of(packets), Optional.of(master));
+  }
+
+  private String sentence(Octets... packets) {
+    return String.join(" ", review(packets).headline().orElseThrow().rows());
+  }
+
+  @Test
+  void approversRefuseAnAgendaThatRevokesTheWholeKey() throws Exception {
+    Octets revocation = hashed(edits().revoke(master.primary(), Cause.RETIRED));
+
+    assertThatThrownBy(() -> review(revocation))
+        .isInstanceOf(EvidenceException.class)
+        .hasMessageContaining("revokes the whole key");
+  }
+
+  @Test
+  void bindingARevokedSubkeyAgainIsNoRenewal() throws Exception {
+    String subkey = offer(1);
+    meet(bind(subkey, "offer.asc") + EXTEND);
+    OpenPgpCertificate.Key key = master.find(subkey).orElseThrow();
+    Octets binding = hashed(edits().expire(key, new Expiry("3y")));
+    assertThat(sentence(binding)).contains("renew 1 subkey");
+    assertThat(sentence(binding, hashed(edits().revoke(key, Cause.RETIRED)))).contains("unusual");
+
+    meet("revoke = [ { subkey = %s, reason = retired } ]".formatted(subkey));
+
+    assertThat(sentence(binding)).contains("1 unusual signature");
+    assertThat(review(binding).warnings()).anyMatch(text -> text.contains("revoked key " + subkey));
+  }
+
+  @Test
+  void anUnknownPhotoIsNew() throws Exception {
+    String renewal = hashed(edits().expire(master.primary(), new Expiry("3y"))).hex();
+    // Turns the user ID "Old" into two photos of the same size.
+    Octets one = Octets.ofHex(renewal.replace("b4000000034f6c64", "d1000000034f6c64"));
+    Octets other = Octets.ofHex(renewal.replace("b4000000034f6c64", "d100000003000000"));
+
+    assertThat(sentence(one, other)).contains("add 2 user IDs").doesNotContain("renew");
   }
 
   @Test

@@ -86,6 +86,10 @@ class AgendaTest {
         "certify = [ { from = a, expires = 1y } ]| the item needs 'keys'",
         "certify = [ { keys = FPR, from = a, user-ids = [], expires = 1y } ]| 'user-ids' names some",
         "certify = [], certify = []| 'certify' is set twice",
+        "crl { key = root, days = 1 }, crl { key = inter, days = 1 }| 'crl' is set twice",
+        "crl { key = root, days = 1 }, crl.key = inter| 'crl.key' is set twice",
+        "crl.key = inter, \"crl\" { key = root, days = 1 }| 'crl' is set twice",
+        "add-user-id = \"a: b\", add-user-id = \"c\"| 'add-user-id' is set twice",
         "crl = { key = root }| the item needs 'days'",
         "crl = { key = \"../a\", days = 1 }| the name of a key",
         "add-user-id = a, date = 2031-02-30| the day of the meeting",
@@ -95,6 +99,15 @@ class AgendaTest {
     assertThatThrownBy(() -> read("published = a\n" + line.replace("FPR", KEPT)))
         .isInstanceOf(AdminException.class)
         .hasMessageContaining(message);
+  }
+
+  @Test
+  void takesNeitherQuotedTextNorTwoPathsForARepeatedSetting() throws IOException {
+    Agenda agenda =
+        read("published = a, add-user-id = [\"a{b\", \"a{c\"], crl.key = root, crl.days = 1");
+
+    assertThat(agenda.items()).hasSize(2);
+    assertThat(agenda.crl()).isPresent();
   }
 
   @Test

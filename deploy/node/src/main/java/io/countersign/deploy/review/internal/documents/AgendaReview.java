@@ -74,6 +74,9 @@ public final class AgendaReview {
   /** The distinct keys, user IDs or signatures that each effect concerns. */
   private final Map<Effect, Set<Object>> subjects = new EnumMap<>(Effect.class);
 
+  /** The subkeys that this batch revokes. */
+  private final Set<KeyStatement.Key> revokedHere = new HashSet<>();
+
   private final Set<String> warnings = new LinkedHashSet<>();
   private Optional<KeyStatement.Key> primary = Optional.empty();
 
@@ -126,16 +129,29 @@ public final class AgendaReview {
    *
    * @param packets the bytes that each signature hashes
    * @param known the signer's certificate before the change. Whatever it lacks is shown as new
-   * @throws EvidenceException if one cannot be read
+   * @throws EvidenceException if one cannot be read, or revokes a whole key
    */
   public static Review of(Signer signer, List<Octets> packets, Optional<OpenPgpCertificate> known) {
     AgendaReview review = new AgendaReview(signer, known);
+    List<KeyStatement> all = new ArrayList<>();
     for (int slot = 0; slot < packets.size(); slot++) {
       Optional<KeyStatement> said = KeyStatement.of(packets.get(slot).toByteArray());
       if (said.isEmpty()) {
         throw unreadable(slot);
       }
-      review.add(packets.get(slot), said.get());
+      if (said.get().act() == Act.REVOKE) {
+        throw new EvidenceException(
+            "mandate:purpose",
+            "entry %d revokes the whole key %s, which no agenda may do: refuse the agenda"
+                .formatted(slot + 1, said.get().primary().fingerprint()));
+      }
+      if (said.get().act() == Act.REVOKE_SUBKEY) {
+        review.revokedHere.add(said.get().target());
+      }
+      all.add(said.get());
+    }
+    for (int slot = 0; slot < packets.size(); slot++) {
+      review.add(packets.get(slot), all.get(slot));
     }
     return review.finish(packets.size());
   }
@@ -162,7 +178,13 @@ public final class AgendaReview {
   }
 
   private void add(Octets packets, KeyStatement said) {
-    if (!isUsual(said)) {
+    boolean revives = renewsRevokedKey(said);
+    if (revives) {
+      warnings.add(
+          "it renews the revoked key %s, which some programs would then accept again"
+              .formatted(said.target().fingerprint()));
+    }
+    if (revives || !isUsual(said)) {
       Review whole = KeySignatureReview.of(signer, packets, said, new Page(/* full= */ true));
       warnings.addAll(whole.warnings());
       String heading = "Read this one closely: " + whole.title();
@@ -183,6 +205,16 @@ public final class AgendaReview {
     }
   }
 
+  /** Returns true for a new self-signature of a key that is revoked, already or by this batch. */
+  private boolean renewsRevokedKey(KeyStatement said) {
+    return Set.of(Act.BIND, Act.CERTIFY, Act.DESCRIBE).contains(said.act())
+        && (revokedHere.contains(said.target())
+            || known
+                .flatMap(own -> own.find(said.target().fingerprint()))
+                .flatMap(OpenPgpCertificate.Key::revocation)
+                .isPresent());
+  }
+
   /**
    * Returns true if a statement can be listed in short form, under a shared heading. Any other is
    * shown in full, because the short form would leave out some of its effect.
@@ -195,8 +227,7 @@ public final class AgendaReview {
       return true;
     }
     String fingerprint = said.primary().fingerprint();
-    return said.act() != Act.REVOKE
-        && said.act() != Act.ACCEPT_PRIMARY
+    return said.act() != Act.ACCEPT_PRIMARY
         && said.ends().isEmpty()
         && signer.is(said.primary())
         && known.stream().allMatch(own -> own.primary().fingerprint().equals(fingerprint))
@@ -261,12 +292,14 @@ public final class AgendaReview {
     }
   }
 
+  /** Returns true unless the key has a valid user ID or photo with exactly these bytes. */
   private boolean isNewUserId(KeyStatement said) {
     return said.act() == Act.CERTIFY
-        && !said.isPhoto()
         && known.stream()
-            .flatMap(own -> own.userIds().stream())
-            .noneMatch(one -> one.text().equals(said.userId()));
+            .flatMap(own ->
+                (said.isPhoto() ? own.photos(signer.asked()) : own.userIds(signer.asked()))
+                    .stream())
+            .noneMatch(one -> one.raw().equals(said.rawUserId()));
   }
 
   private void listSubkey(Effect effect, KeyStatement said, String heading) {
@@ -274,7 +307,8 @@ public final class AgendaReview {
   }
 
   private void listUserId(Effect effect, KeyStatement said, String heading) {
-    list(effect, List.of(said.act(), said.userId()), heading + dated(said), userIdRows(said, "  "));
+    Object subject = List.of(said.act(), said.isPhoto(), said.rawUserId());
+    list(effect, subject, heading + dated(said), userIdRows(said, "  "));
   }
 
   private void list(Effect effect, Object subject, String heading, List<String> rows) {

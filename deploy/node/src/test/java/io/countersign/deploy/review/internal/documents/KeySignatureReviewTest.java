@@ -134,6 +134,23 @@ class KeySignatureReviewTest {
   }
 
   @Test
+  void onlyOneSaltOfSequoiasSizeAndShortPreferencesGoUnshown() {
+    assertThat(review(NAME, signed(0x1f, salt(32), OWN)).warnings()).isEmpty();
+    for (String hidden : List.of(salt(33), salt(32) + salt(32), "420b" + "09".repeat(65))) {
+      assertThat(review(NAME, signed(0x1f, hidden, OWN)).warnings())
+          .singleElement()
+          .asString()
+          .contains("shown only in hex");
+    }
+  }
+
+  private static String salt(int bytes) {
+    Octets name = Octets.of("salt@notations.sequoia-pgp.org".getBytes(StandardCharsets.UTF_8));
+    return "%02x1400000000001e%04x%s%s"
+        .formatted(39 + bytes, bytes, name.hex(), "ab".repeat(bytes));
+  }
+
+  @Test
   void aFirstCertificationCountsAsShown() {
     byte[] bytes = certification("A", 0);
 
