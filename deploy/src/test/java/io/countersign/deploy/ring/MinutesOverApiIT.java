@@ -62,7 +62,9 @@ class MinutesOverApiIT {
                         ? CompletableFuture.completedFuture(nothing)
                         : api.answer(call))) {
       signBatch(ring, IntStream.range(1, FILES).mapToObj(n -> item("file-" + n)).toList());
-      signBatch(ring, List.of(item(KeySignature.NAME + "revoke a subkey"), item(REVOCATION)));
+      // A revocation certificate never shares a slice, whose evidence would be withheld with it.
+      signBatch(ring, List.of(item(KeySignature.NAME + "revoke a subkey")));
+      signBatch(ring, List.of(item(REVOCATION)));
       List<String> card = cardOptions(ring);
 
       // The minutes are complete once the devices have witnessed each other.
