@@ -24,7 +24,7 @@ dependents() {
 
 # Prints what the copy needs.
 needed() {
-  if [ -n "${FULL:-}" ] || ! has_passed_commit || [ -n "$(changed '*pom.xml' .mvn)" ]; then
+  if [ -n "${FULL:-}" ] || ! has_passed_commit || [ -n "$(changed '*pom.xml' .mvn ':!deploy/docs')" ]; then
     files
   else
     [ -d deploy/target/test-classes ] || { echo "the classes are not built: run 'mvn package -DskipTests', or set FULL=1" >&2 && exit 1; }
