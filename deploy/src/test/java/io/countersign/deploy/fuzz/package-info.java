@@ -1,7 +1,7 @@
 /**
  * Fuzzing of every place where untrusted bytes enter the product; {@link
- * io.countersign.deploy.fuzz.Entries} lists the targets. {@code FuzzIT} runs briefly with every
- * build, {@link io.countersign.deploy.fuzz.FuzzRun} for any length of time, and {@link
+ * io.countersign.deploy.fuzz.Entries} lists the targets. {@code FuzzIT} runs briefly among the slow
+ * tests, {@link io.countersign.deploy.fuzz.FuzzRun} for any length of time, and {@link
  * io.countersign.deploy.fuzz.JazzerTarget} under Jazzer.
  *
  * <p>An entry shares its inputs among its parts. To get past a signature, MAC or checksum, most
