@@ -16,21 +16,6 @@ import org.junit.jupiter.api.Test;
 
 /** Keeps docs/reference/exit-codes.md equal to the enums of exit codes and their comments. */
 class ExitCodesPageIT {
-  private static final String PAGE =
-      """
-      # Exit codes
-
-      ## Commands
-      %s
-      The [command reference](cli.md) says what they mean for each command. [`request list --signature`](../sign/evidence.md#did-we-sign-this) and [`audit signatures`](audit-log.md#what-the-devices-signed) give some of those from 10 on their own meanings.
-
-      ## Nodes
-      %s
-      A node that gets SIGTERM exits with 143, and is restarted unless it was stopped on purpose.
-      While `node update` tries a new build, a node exits with 70 instead of 64, 65 or 77, so that its supervisor can start the former build.
-      [Recovery](../operate/recovery.md#a-node-does-not-start) says what to do if a node does not start.
-      """;
-
   @Test
   void thePageIsCurrent() throws IOException {
     List<String> commands = new ArrayList<>();
@@ -46,9 +31,22 @@ class ExitCodesPageIT {
     GeneratedPage.requireCurrent(
         "exit-codes.md",
         getClass(),
-        PAGE.formatted(
-            table(commands, "Code", "Meaning"),
-            table(nodes, "Code", "Meaning", "Restarted automatically")));
+        """
+        # Exit codes
+
+        ## Commands
+        %s
+        The [command reference](cli.md) says what they mean for each command. [`request list --signature`](../sign/evidence.md#did-we-sign-this) and [`audit signatures`](audit-log.md#what-the-devices-signed) give some of those from 10 on their own meanings.
+
+        ## Nodes
+        %s
+        A node that gets SIGTERM exits with 143, and is restarted unless it was stopped on purpose.
+        While `node update` tries a new build, a node exits with 70 instead of 64, 65 or 77, so that its supervisor can start the former build.
+        [Recovery](../operate/recovery.md#a-node-does-not-start) says what to do if a node does not start.
+        """
+            .formatted(
+                table(commands, "Code", "Meaning"),
+                table(nodes, "Code", "Meaning", "Restarted automatically")));
   }
 
   /** Returns the Markdown comment above a constant, from its source in a module of deploy. */

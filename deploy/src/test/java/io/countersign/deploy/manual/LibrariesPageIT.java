@@ -18,18 +18,6 @@ import org.w3c.dom.Node;
 
 /** Keeps docs/reference/libraries.md equal to the poms' dependencies and their comments. */
 class LibrariesPageIT {
-  private static final String PAGE =
-      """
-      # Libraries
-
-      These are the libraries whose versions the build chooses. [Dependencies](dependencies.md) covers their licences, their known faults and the bill of materials.
-      %s
-      ## Left out
-
-      The packages leave out these dependencies of the libraries above.
-      %s\
-      """;
-
   private final XPath xpath = XPathFactory.newInstance().newXPath();
 
   @Test
@@ -53,9 +41,19 @@ class LibrariesPageIT {
     GeneratedPage.requireCurrent(
         "libraries.md",
         getClass(),
-        PAGE.formatted(
-            table(libraries, "Library", "Version", "Used for"),
-            table(List.copyOf(excluded), "Library", "Reason")));
+        """
+        # Libraries
+
+        These are the libraries whose versions the build chooses. [Dependencies](dependencies.md) covers their licences, their known faults and the bill of materials.
+        %s
+        ## Left out
+
+        The packages leave out these dependencies of the libraries above.
+        %s\
+        """
+            .formatted(
+                table(libraries, "Library", "Version", "Used for"),
+                table(List.copyOf(excluded), "Library", "Reason")));
   }
 
   /** Returns a dependency's version, which may be the value of one of the project's properties. */

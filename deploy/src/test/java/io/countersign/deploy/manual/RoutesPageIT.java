@@ -17,24 +17,6 @@ import org.junit.jupiter.api.Test;
 
 /** Keeps docs/reference/routes.md equal to the coordinator's OpenAPI description. */
 class RoutesPageIT {
-  private static final String PAGE =
-      """
-      # Routes of the HTTP API
-
-      This page shows the coordinator's `GET /v1/openapi.json`. [HTTP API](api.md) has an example, the signed objects, and the rules that span several routes.
-
-      ## Credentials
-      %s
-      ## Errors
-
-      Any route may answer with a [Problem](#problem), of the type `application/problem+json`.
-      %s
-      ## Routes
-      %s
-      ## Objects
-      %s\
-      """;
-
   /** The keywords of a schema that restrict its values, in the order in which they are shown. */
   private static final List<String> RESTRICTIONS =
       List.of(
@@ -75,11 +57,27 @@ class RoutesPageIT {
     GeneratedPage.requireCurrent(
         "routes.md",
         getClass(),
-        PAGE.formatted(
-            table(credentials, "Name", "Sent as", "Meaning"),
-            table(errors, "Code", "Status and meaning"),
-            routes,
-            objects));
+        """
+        # Routes of the HTTP API
+
+        This page shows the coordinator's `GET /v1/openapi.json`. [HTTP API](api.md) has an example, the signed objects, and the rules that span several routes.
+
+        ## Credentials
+        %s
+        ## Errors
+
+        Any route may answer with a [Problem](#problem), of the type `application/problem+json`.
+        %s
+        ## Routes
+        %s
+        ## Objects
+        %s\
+        """
+            .formatted(
+                table(credentials, "Name", "Sent as", "Meaning"),
+                table(errors, "Code", "Status and meaning"),
+                routes,
+                objects));
   }
 
   private static String sentAs(JsonNode scheme) {

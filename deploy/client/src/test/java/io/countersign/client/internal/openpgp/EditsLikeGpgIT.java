@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.countersign.client.internal.openpgp.CertificateEdits.Edit;
-import io.countersign.client.internal.openpgp.OpenPgpCertificate.Key;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -49,7 +48,7 @@ class EditsLikeGpgIT {
           primary,
           "never");
     }
-    Key subkey = key.keys().get(1);
+    OpenPgpCertificate.Key subkey = key.keys().get(1);
     compare(
         sample,
         edits.expire(subkey, date),

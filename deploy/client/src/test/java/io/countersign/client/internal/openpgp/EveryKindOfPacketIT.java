@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.client.internal.LocalSigner;
 import io.countersign.client.internal.openpgp.CertificateEdits.Cause;
 import io.countersign.client.internal.openpgp.CertificateEdits.Edit;
-import io.countersign.client.internal.openpgp.OpenPgpCertificate.Key;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate.UserId;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -93,7 +92,7 @@ class EveryKindOfPacketIT {
     OpenPgpCertificate key = sample.published();
     CertificateEdits edits = sample.edits(key);
     List<List<Edit>> all = new ArrayList<>();
-    for (Key one : key.keys()) {
+    for (OpenPgpCertificate.Key one : key.keys()) {
       if (one.revocation().isEmpty()) {
         all.add(edits.expire(one, NEVER));
         all.add(edits.expire(one, SOON));
@@ -116,7 +115,7 @@ class EveryKindOfPacketIT {
   /** Returns a sample's first encryption subkey as one to bind. */
   private static OutsideSubkey outside(OpenPgpCertificate binder, SampleKey from)
       throws IOException {
-    Key subkey =
+    OpenPgpCertificate.Key subkey =
         from.published().keys().stream()
             .filter(one -> one.algorithm().startsWith("ECDH"))
             .findFirst()
@@ -182,7 +181,7 @@ class EveryKindOfPacketIT {
   @Test
   void noChangedByteOfAnEd448BackSignatureCounts() throws IOException {
     OpenPgpCertificate key = SampleKey.GPG25.published();
-    Key subkey = key.keys().get(3);
+    OpenPgpCertificate.Key subkey = key.keys().get(3);
     byte[] back =
         SelfSignatures.backSignature(
                 subkey.binding().orElseThrow(), key.primary().packet(), subkey.packet())
@@ -208,9 +207,9 @@ class EveryKindOfPacketIT {
   @Test
   void aWrongLengthInASecretSubkeyPublishesNoSecret() throws IOException {
     byte[] file = SampleKey.GPG25.file("key");
-    Key cv448 = SampleKey.GPG25.published().keys().get(1);
+    OpenPgpCertificate.Key cv448 = SampleKey.GPG25.published().keys().get(1);
     int start = Octets.of(file).hex().indexOf(KeyPacket.of(cv448.packet()).body().hex()) / 2;
-    file[start + 9] += 40; // The length of the public numbers.
+    file[start + 9] = (byte) (file[start + 9] + 40); // The length of the public numbers.
 
     assertThat(KeyPacket.split(new SecretExport(file).certificates().get(0).encoded()))
         .filteredOn(one -> one.tag() == PacketTags.PUBLIC_SUBKEY)

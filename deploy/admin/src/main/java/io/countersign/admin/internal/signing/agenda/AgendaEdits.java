@@ -33,7 +33,6 @@ import java.util.stream.Stream;
  * a later item supersedes is left out, so the holders read only what will hold.
  */
 final class AgendaEdits {
-  private final Agenda agenda;
   private final BackSignatures backSignatures;
   private final CertificateEdits start;
   private final List<Edit> own = new ArrayList<>();
@@ -53,8 +52,7 @@ final class AgendaEdits {
   /** Another person's key, with the certifications that it gets. */
   record Certified(ThirdPartyCertification key, List<Edit> edits) {}
 
-  private AgendaEdits(Agenda agenda, CertificateEdits start, BackSignatures backSignatures) {
-    this.agenda = agenda;
+  private AgendaEdits(CertificateEdits start, BackSignatures backSignatures) {
     this.start = start;
     this.next = start;
     this.backSignatures = backSignatures;
@@ -68,7 +66,7 @@ final class AgendaEdits {
    */
   static AgendaEdits of(Agenda agenda, CertificateEdits start, BackSignatures backSignatures)
       throws InterruptedException {
-    AgendaEdits edits = new AgendaEdits(agenda, start, backSignatures);
+    AgendaEdits edits = new AgendaEdits(start, backSignatures);
     Map<String, String> mistakes = new LinkedHashMap<>();
     for (Agenda.Item item : agenda.items()) {
       try {
