@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "check",
     description = {
-      "Check an agenda without a meeting, and print what the holders will read.",
+      "Check an agenda before the meeting, and print its sheet.",
       "It names every missing file, wrong fingerprint and expired key. It needs no ring, but on a holder's laptop it also checks the ring's keys.",
       "Example: countersign key meeting check agenda.conf"
     },
