@@ -88,7 +88,7 @@ say "dee has continued the key and the CRLs of the meeting that she missed"
 change_cards 'member revoke ben' dee
 end_meeting cy ends
 contains "$(output 'meeting end' cy)" "subkey ${values[SUBKEY]}: expired on 2032-05-11" 'Continue?' \
-  'ada-laptop last met on 2031-04-07' ': revoke ben' 'ben-laptop is revoked, but its shares stay usable'
+  'ada-laptop last met on 2031-04-07' 'record 2: revoke ben' 'ben-laptop is revoked, but its shares stay usable'
 
 on_day 2036-09-15 10.9.8 ada cy dee eve fay ben
 present=(ada cy dee eve fay)
@@ -97,7 +97,7 @@ follow 'join --laptop fay-laptop'
 for file in fay.enrol fay-laptop.join; do send fay "$file" ada; done
 attend ada cy dee eve
 await_open ada cy dee eve
-meeting_says ada ': revoke ben'
+meeting_says ada 'record 2: revoke ben'
 attend ben
 meeting_says ben 'requesters is revoked'
 on ben 'countersign key meeting end' >/dev/null 2>&1

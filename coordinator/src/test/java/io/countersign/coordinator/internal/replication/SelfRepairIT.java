@@ -366,13 +366,7 @@ class SelfRepairIT {
     all.await(() -> all.nodes.stream().allMatch(node -> node.group.status().stage() == Stage.FULL));
     all.nodes.forEach(node -> node.freeBytes = Long.MAX_VALUE);
 
-    // The two voters of a new leader exceed their stored terms. The third may have begun that term
-    // alone.
-    Collections.sort(terms);
-    assertThat(writeAndAwaitWhole().group.status().term())
-        .as("the term after %s", terms)
-        .isGreaterThan(terms.get(1))
-        .isGreaterThanOrEqualTo(terms.getLast());
+    assertThat(writeAndAwaitWhole().group.status().term()).isGreaterThan(Collections.max(terms));
     assertThat(all.nodes).map(node -> node.group.status().disk()).containsOnly(DiskReport.NONE);
     assertThat(all.nodes).map(Node::id).isEqualTo(ids);
   }
