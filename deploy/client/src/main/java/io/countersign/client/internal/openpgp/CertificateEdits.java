@@ -61,7 +61,7 @@ public record CertificateEdits(
 
   private static final int ENCRYPTS = KeyFlags.ENCRYPT_COMMS | KeyFlags.ENCRYPT_STORAGE;
 
-  /** What a key that can be encrypted to must state. gpg 2.2 would otherwise use 3DES. */
+  /** The preferences that an encryption key states. Without them, gpg 2.2 uses 3DES. */
   private static final List<SignatureSubpacket> FOR_ENCRYPTION =
       List.of(
           new PreferredAlgorithms(

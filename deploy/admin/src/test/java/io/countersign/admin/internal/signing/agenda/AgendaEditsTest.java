@@ -44,7 +44,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An Ed25519 key, which expired a day ago, meets on 1 January 2026. */
+/** Tests the signatures that an agenda makes for an Ed25519 key that expired a day before. */
 class AgendaEditsTest {
   private static final Instant CREATED = Instant.parse("2020-01-01T00:00:00Z");
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
