@@ -14,6 +14,7 @@ import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.Signature;
 import io.countersign.protocol.thresholdrsa.SignatureVerifier;
 import io.countersign.protocol.thresholdrsa.SliceEntries;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -119,6 +120,32 @@ public final class ReleasedSignature {
   /** Returns the evidence of how the signature was produced. Thread-safe. */
   public ReleasedEvidence evidence() {
     return evidence.get();
+  }
+
+  /** Returns a copy of a view with this signature. No other way puts one into a view (I4). */
+  public RequestView addedTo(RequestView view) {
+    return new RequestView(
+        view.id(),
+        view.name(),
+        view.key(),
+        view.algorithm(),
+        view.mode(),
+        view.digest(),
+        view.size(),
+        view.requester(),
+        view.state(),
+        view.people(),
+        view.devices(),
+        view.missing(),
+        view.canSucceed(),
+        view.attempts(),
+        view.signers(),
+        view.culprits(),
+        view.reason(),
+        view.accepted(),
+        view.notAfter(),
+        view.ended(),
+        Base64.getEncoder().encodeToString(octets.toByteArray()));
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.countersign.coordinator;
 
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Slice;
-import java.util.Base64;
 import java.util.List;
 
 /**
@@ -122,36 +121,8 @@ public record RequestView(
   /** A device that gave a wrong value. */
   public record CulpritView(String device, String check) {}
 
-  /**
-   * Returns a copy with the signature. This is the only way that a signature enters a view (I4).
-   */
-  public RequestView with(ReleasedSignature released) {
-    return new RequestView(
-        id,
-        name,
-        key,
-        algorithm,
-        mode,
-        digest,
-        size,
-        requester,
-        state,
-        people,
-        devices,
-        missing,
-        canSucceed,
-        attempts,
-        signers,
-        culprits,
-        reason,
-        accepted,
-        notAfter,
-        ended,
-        Base64.getEncoder().encodeToString(released.octets().toByteArray()));
-  }
-
   /** Returns the view of one entry, from that of its slice, without a signature. */
-  RequestView ofEntry(SigningRequest entry) {
+  public RequestView ofEntry(SigningRequest entry) {
     return new RequestView(
         Slice.id(entry).hex(),
         entry.name(),

@@ -35,7 +35,7 @@ record RequestLookup(Asker asker, ArchivedReplies archives) {
 
   /** Returns the view with the signature, if any, which saves the client a second call. */
   static RequestView whole(CoordinatorCommand.Found found) {
-    return found.signature().map(found.view()::with).orElse(found.view());
+    return found.signature().map(signature -> signature.addedTo(found.view())).orElse(found.view());
   }
 
   /**
