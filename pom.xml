@@ -21,8 +21,11 @@
     <module>protocol</module>
     <module>signing-device</module>
     <module>authorizing-agent</module>
+    <module>deploy/web</module>
+    <module>deploy/assessment</module>
     <module>coordinator</module>
     <module>deploy/client</module>
+    <module>deploy/sheets</module>
     <module>deploy/node</module>
     <module>deploy/service</module>
     <module>deploy/admin</module>

@@ -65,7 +65,7 @@ trap 'exit 143' TERM INT HUP
 test_classpath() {
   local path="" m
   [ -f "$root/deploy/target/test.classpath" ] && [ -d "$root/deploy/target/test-classes" ] || fail "run 'mvn verify' first: the tests are not built"
-  for m in deploy deploy/lab deploy/cli deploy/acme deploy/admin deploy/service deploy/node deploy/client coordinator authorizing-agent signing-device protocol; do
+  for m in deploy deploy/lab deploy/cli deploy/acme deploy/admin deploy/service deploy/node deploy/sheets deploy/client coordinator deploy/assessment deploy/web authorizing-agent signing-device protocol; do
     path="$path:$root/$m/target/classes:$root/$m/target/test-classes"
   done
   printf '%s:%s' "${path#:}" "$(cat "$root/deploy/target/test.classpath")"

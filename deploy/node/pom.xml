@@ -44,6 +44,11 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <groupId>io.countersign</groupId>
+      <artifactId>deploy-sheets</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-cluster-typed_2.13</artifactId>
       <exclusions>
@@ -124,38 +129,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>pit</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.pitest</groupId>
-            <artifactId>pitest-maven</artifactId>
-            <executions>
-              <execution>
-                <id>copies</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>mutationCoverage</goal>
-                </goals>
-                <configuration>
-                  <skip>false</skip>
-                  <reportsDirectory>${project.build.directory}/pit-reports/copies</reportsDirectory>
-                  <targetClasses>
-                    <param>io.countersign.deploy.review.internal.documents.CopyComparison</param>
-                  </targetClasses>
-                  <targetTests>
-                    <param>io.countersign.deploy.review.internal.Copy*Test</param>
-                    <param>io.countersign.deploy.review.internal.Copy*IT</param>
-                  </targetTests>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

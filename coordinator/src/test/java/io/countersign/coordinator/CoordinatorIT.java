@@ -2,7 +2,7 @@ package io.countersign.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.coordinator.internal.assessment.BuildDifference;
+import io.countersign.assessment.internal.BuildDifference;
 import io.countersign.coordinator.internal.notice.AnnouncedRefusal;
 import io.countersign.coordinator.internal.notice.AnnouncedRequest;
 import io.countersign.coordinator.internal.notice.Announcement;

@@ -54,8 +54,11 @@ class ArchitectureIT {
           "protocol",
           "signing-device",
           "authorizing-agent",
+          "deploy/web",
+          "deploy/assessment",
           "coordinator",
           "deploy/client",
+          "deploy/sheets",
           "deploy/node",
           "deploy/service",
           "deploy/admin",
@@ -129,12 +132,29 @@ class ArchitectureIT {
             .resideInAnyPackage(DEVICE, AGENT, COORDINATOR, DEPLOY));
   }
 
+  /** Lower this cap when a change allows it. What several modules need belongs in a library. */
+  @Test
+  void fewFilesOfOtherModulesUseTheCoordinatorsInternals() {
+    List<String> users =
+        CLASSES.that(DescribedPredicate.not(inModule("coordinator"))).stream()
+            .filter(type ->
+                type.getDirectDependenciesFromSelf().stream()
+                    .map(dependency -> dependency.getTargetClass().getPackageName())
+                    .anyMatch(
+                        name -> name.matches("io\\.countersign\\.coordinator.*\\.internal.*")))
+            .map(type -> type.getName().replaceFirst("\\$.*", ""))
+            .distinct()
+            .toList();
+
+    assertThat(users).hasSizeBetween(1, 80);
+  }
+
   @Test
   void onlyTheWebLayerNamesJetty() {
     check(
         noClasses()
             .that()
-            .resideOutsideOfPackage("io.countersign.coordinator.http.internal")
+            .resideOutsideOfPackage("io.countersign.web.internal")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.eclipse.jetty.."));
@@ -411,14 +431,21 @@ class ArchitectureIT {
                     Files.exists(classesOf(module).resolve(name.replace('.', '/') + ".class"))));
   }
 
-  /** Groups packages by the name that the function gives them; an empty name leaves one out. */
+  /**
+   * Groups packages by the name that the function gives them; an empty name leaves one out. The
+   * views of the API count as a package of their own, because they share only its supported name
+   * with the coordinator.
+   */
   private static ArchRule cycleFree(UnaryOperator<String> group) {
+    DescribedPredicate<JavaClass> isView =
+        inModule("deploy/assessment").and(JavaClass.Predicates.resideInAPackage(COORDINATOR));
     return slices()
         .assignedFrom(
             new SliceAssignment() {
               @Override
               public SliceIdentifier getIdentifierOf(JavaClass type) {
-                String name = group.apply(type.getPackageName());
+                String name =
+                    group.apply(type.getPackageName() + (isView.test(type) ? ".views" : ""));
                 return name.startsWith("io.countersign.")
                     ? SliceIdentifier.of(name)
                     : SliceIdentifier.ignore();

@@ -1,7 +1,4 @@
-/**
- * The settings of the coordinator's HTTP API. {@code internal} has the web layer, and {@code
- * internal.routes} the API itself.
- */
+/** The settings of the coordinator's HTTP API. {@code internal.routes} has the API itself. */
 @NullMarked
 package io.countersign.coordinator.http;
 

@@ -1,6 +1,5 @@
 package io.countersign.deploy.fuzz;
 
-import io.countersign.deploy.review.internal.documents.Reviewer;
 import io.countersign.device.LockParts;
 import io.countersign.device.internal.reshare.OrderJournal;
 import io.countersign.protocol.engine.AgreementKey;
@@ -41,6 +40,7 @@ import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.WireException;
+import io.countersign.sheets.internal.documents.Reviewer;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HashMap;

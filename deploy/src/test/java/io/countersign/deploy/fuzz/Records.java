@@ -1,7 +1,6 @@
 package io.countersign.deploy.fuzz;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.countersign.deploy.review.internal.documents.Reviewer;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AdminDocument;
@@ -28,6 +27,7 @@ import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.sheets.internal.documents.Reviewer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.countersign.deploy.fuzz;
 
-import io.countersign.deploy.review.internal.evidence.ReleaseEvidence;
-import io.countersign.deploy.review.internal.evidence.SplitEvidence;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.testing.TestEvidence;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.sheets.internal.evidence.ReleaseEvidence;
+import io.countersign.sheets.internal.evidence.SplitEvidence;
 import java.util.List;
 
 /**

@@ -3,8 +3,8 @@ package io.countersign.deploy.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.FindingCause;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.FindingCause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

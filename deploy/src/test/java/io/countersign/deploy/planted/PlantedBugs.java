@@ -43,8 +43,11 @@ public final class PlantedBugs {
           "deploy/acme",
           "deploy/service",
           "deploy/node",
+          "deploy/sheets",
           "deploy/client",
           "coordinator",
+          "deploy/assessment",
+          "deploy/web",
           "authorizing-agent",
           "signing-device",
           "protocol");

@@ -65,7 +65,7 @@ class AgendaSigningIT {
                 request ->
                     request.isPost() && request.path().endsWith("/openpgp")
                         ? CompletableFuture.completedFuture(
-                            io.countersign.coordinator.http.internal.Reply.json(
+                            io.countersign.web.internal.Reply.json(
                                 Map.of("certificate", Octets.of(master))))
                         : api.answer(request));
     var first =

@@ -114,7 +114,7 @@ class RevocationCertificateIT {
     return request ->
         isOfRelease080 && request.isPost()
             ? CompletableFuture.completedFuture(
-                new io.countersign.coordinator.http.internal.Reply(
+                new io.countersign.web.internal.Reply(
                     422,
                     "application/problem+json",
                     Octets.of(unreadable.getBytes(StandardCharsets.UTF_8))))
@@ -127,7 +127,7 @@ class RevocationCertificateIT {
                   ObjectNode answer =
                       Json.readIgnoringUnknown("api", reply.body().toByteArray(), ObjectNode.class);
                   onAnswer.accept(answer);
-                  return io.countersign.coordinator.http.internal.Reply.json(answer);
+                  return io.countersign.web.internal.Reply.json(answer);
                 });
   }
 

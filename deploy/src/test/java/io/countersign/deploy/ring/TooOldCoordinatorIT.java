@@ -3,10 +3,10 @@ package io.countersign.deploy.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.admin.internal.hosts.survey.RingFacts;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.FindingCause;
+import io.countersign.assessment.internal.findings.Assessment;
 import io.countersign.coordinator.http.internal.routes.ApiServer;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.FindingCause;
-import io.countersign.coordinator.internal.assessment.findings.Assessment;
 import io.countersign.deploy.client.ApiClient;
 import java.nio.file.Path;
 import java.time.Clock;

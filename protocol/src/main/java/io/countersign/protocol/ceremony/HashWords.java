@@ -1,5 +1,6 @@
 package io.countersign.protocol.ceremony;
 
+import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,5 +37,10 @@ public final class HashWords {
               }));
     }
     return words;
+  }
+
+  /** Returns the words that a card's holder reads aloud, so that others can check its enrolment. */
+  public static String of(Enrolment enrolment) {
+    return String.join(" ", of(enrolment.fingerprint()));
   }
 }

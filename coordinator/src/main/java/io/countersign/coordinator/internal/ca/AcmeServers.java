@@ -1,6 +1,6 @@
 package io.countersign.coordinator.internal.ca;
 
-import io.countersign.coordinator.internal.assessment.facts.AcmeServerReport;
+import io.countersign.assessment.internal.facts.AcmeServerReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

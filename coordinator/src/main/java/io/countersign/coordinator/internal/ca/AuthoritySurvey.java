@@ -1,12 +1,12 @@
 package io.countersign.coordinator.internal.ca;
 
-import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts;
-import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts.Acme;
-import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts.Authority;
-import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts.Compared;
-import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts.Stored;
-import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts.Terms;
-import io.countersign.coordinator.internal.assessment.facts.Observed;
+import io.countersign.assessment.internal.facts.AuthorityFacts;
+import io.countersign.assessment.internal.facts.AuthorityFacts.Acme;
+import io.countersign.assessment.internal.facts.AuthorityFacts.Authority;
+import io.countersign.assessment.internal.facts.AuthorityFacts.Compared;
+import io.countersign.assessment.internal.facts.AuthorityFacts.Stored;
+import io.countersign.assessment.internal.facts.AuthorityFacts.Terms;
+import io.countersign.assessment.internal.facts.Observed;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
 import io.countersign.protocol.internal.inventory.CopyStanding;

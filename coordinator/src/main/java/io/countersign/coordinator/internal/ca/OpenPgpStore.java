@@ -1,6 +1,6 @@
 package io.countersign.coordinator.internal.ca;
 
-import io.countersign.coordinator.internal.assessment.facts.OpenPgpKeys;
+import io.countersign.assessment.internal.facts.OpenPgpKeys;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;

@@ -1,7 +1,7 @@
 package io.countersign.coordinator.internal.custody;
 
+import io.countersign.assessment.internal.facts.BoundDevices;
 import io.countersign.coordinator.CustodyView;
-import io.countersign.coordinator.internal.assessment.facts.BoundDevices;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;

@@ -2,10 +2,10 @@ package io.countersign.coordinator.internal.entity;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
+import io.countersign.assessment.internal.BuildDifference;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.ReleasedSignature;
 import io.countersign.coordinator.RequestView;
-import io.countersign.coordinator.internal.assessment.BuildDifference;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.coordinator.internal.combine.CombineOutcome;

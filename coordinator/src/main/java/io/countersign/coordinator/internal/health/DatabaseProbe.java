@@ -1,7 +1,7 @@
 package io.countersign.coordinator.internal.health;
 
-import io.countersign.coordinator.internal.assessment.facts.DatabaseView;
-import io.countersign.coordinator.internal.assessment.facts.DatabaseView.Member;
+import io.countersign.assessment.internal.facts.DatabaseView;
+import io.countersign.assessment.internal.facts.DatabaseView.Member;
 import io.countersign.protocol.internal.io.TimedSockets;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;

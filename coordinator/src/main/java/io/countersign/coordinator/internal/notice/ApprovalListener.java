@@ -1,6 +1,6 @@
 package io.countersign.coordinator.internal.notice;
 
-import io.countersign.coordinator.internal.pause.PauseView;
+import io.countersign.assessment.internal.PauseView;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.custody.DueRefresh;
 import java.time.Instant;

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.pause;
 
+import io.countersign.assessment.internal.PauseView;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import io.countersign.assessment.internal.PauseView;
 import io.countersign.protocol.internal.pause.Pause;
 import io.countersign.protocol.internal.pause.Resumers;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.pause;
 
+import io.countersign.assessment.internal.PauseView;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.internal.pause.Resume;
 import io.countersign.protocol.internal.pause.Resumers;

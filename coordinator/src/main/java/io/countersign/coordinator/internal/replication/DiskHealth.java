@@ -1,6 +1,6 @@
 package io.countersign.coordinator.internal.replication;
 
-import io.countersign.coordinator.internal.assessment.facts.DiskReport;
+import io.countersign.assessment.internal.facts.DiskReport;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

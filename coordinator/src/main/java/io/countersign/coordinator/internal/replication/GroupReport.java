@@ -1,7 +1,7 @@
 package io.countersign.coordinator.internal.replication;
 
-import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport;
-import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport.Member;
+import io.countersign.assessment.internal.facts.CoordinatorReport;
+import io.countersign.assessment.internal.facts.CoordinatorReport.Member;
 import io.countersign.coordinator.internal.replication.MemberStatus.Duty;
 import io.countersign.coordinator.internal.replication.MemberStatus.Stage;
 import java.util.ArrayList;

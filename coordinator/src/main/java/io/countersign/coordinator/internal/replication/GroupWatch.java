@@ -4,7 +4,7 @@ import akka.actor.AbstractExtensionId;
 import akka.actor.ClassicActorSystemProvider;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.Extension;
-import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport;
+import io.countersign.assessment.internal.facts.CoordinatorReport;
 import io.countersign.coordinator.journal.internal.CaStorageSettings;
 import java.time.Duration;
 import java.util.Optional;

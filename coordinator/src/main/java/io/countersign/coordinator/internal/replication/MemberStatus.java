@@ -1,6 +1,6 @@
 package io.countersign.coordinator.internal.replication;
 
-import io.countersign.coordinator.internal.assessment.facts.DiskReport;
+import io.countersign.assessment.internal.facts.DiskReport;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.internal.form.MayLack;

@@ -1,9 +1,9 @@
 package io.countersign.coordinator.internal.request;
 
+import io.countersign.assessment.internal.BuildDifference;
+import io.countersign.assessment.internal.LiveGrant;
+import io.countersign.assessment.internal.Oversight;
 import io.countersign.coordinator.RequestView;
-import io.countersign.coordinator.internal.assessment.BuildDifference;
-import io.countersign.coordinator.internal.assessment.LiveGrant;
-import io.countersign.coordinator.internal.assessment.Oversight;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import java.util.List;

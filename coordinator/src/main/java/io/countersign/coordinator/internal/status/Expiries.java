@@ -1,6 +1,6 @@
 package io.countersign.coordinator.internal.status;
 
-import io.countersign.coordinator.internal.assessment.facts.OpenPgpKeys;
+import io.countersign.assessment.internal.facts.OpenPgpKeys;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.protocol.evidence.Ring;
 import java.time.Instant;

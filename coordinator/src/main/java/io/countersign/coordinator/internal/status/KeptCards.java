@@ -1,6 +1,6 @@
 package io.countersign.coordinator.internal.status;
 
-import io.countersign.coordinator.internal.assessment.Sign;
+import io.countersign.assessment.internal.Sign;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.node.KeptCard;

@@ -1,8 +1,8 @@
 package io.countersign.coordinator.internal.status;
 
-import io.countersign.coordinator.internal.assessment.Sign;
-import io.countersign.coordinator.internal.assessment.Signs;
-import io.countersign.coordinator.internal.assessment.Wording;
+import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.Wording;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.HealthBoard;
 import io.countersign.protocol.evidence.Delegations;

@@ -1,14 +1,14 @@
 package io.countersign.coordinator.internal.status;
 
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.LiveGrant;
+import io.countersign.assessment.internal.Step;
+import io.countersign.assessment.internal.facts.Facts;
+import io.countersign.assessment.internal.facts.Margin;
+import io.countersign.assessment.internal.facts.PartyState;
+import io.countersign.assessment.internal.facts.SiteLoss;
+import io.countersign.assessment.internal.findings.Assessment;
 import io.countersign.coordinator.CountsView;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.LiveGrant;
-import io.countersign.coordinator.internal.assessment.Step;
-import io.countersign.coordinator.internal.assessment.facts.Facts;
-import io.countersign.coordinator.internal.assessment.facts.Margin;
-import io.countersign.coordinator.internal.assessment.facts.PartyState;
-import io.countersign.coordinator.internal.assessment.facts.SiteLoss;
-import io.countersign.coordinator.internal.assessment.findings.Assessment;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;

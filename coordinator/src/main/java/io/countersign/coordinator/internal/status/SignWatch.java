@@ -3,7 +3,7 @@ package io.countersign.coordinator.internal.status;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
-import io.countersign.coordinator.internal.assessment.Signs;
+import io.countersign.assessment.internal.Signs;
 import io.countersign.coordinator.internal.health.HealthBoard;
 import java.util.function.Supplier;
 

@@ -1,10 +1,10 @@
 package io.countersign.coordinator.internal.status;
 
+import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.Signs;
 import io.countersign.coordinator.CoordinatorSetup;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
-import io.countersign.coordinator.internal.assessment.Sign;
-import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.HealthBoard;
 import io.countersign.protocol.evidence.AgentKind;

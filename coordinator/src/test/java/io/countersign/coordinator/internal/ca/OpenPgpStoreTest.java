@@ -3,9 +3,9 @@ package io.countersign.coordinator.internal.ca;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts;
-import io.countersign.coordinator.internal.assessment.facts.Observed;
-import io.countersign.coordinator.internal.assessment.findings.AuthorityFindings;
+import io.countersign.assessment.internal.facts.AuthorityFacts;
+import io.countersign.assessment.internal.facts.Observed;
+import io.countersign.assessment.internal.findings.AuthorityFindings;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;

@@ -4,9 +4,9 @@ import static io.countersign.protocol.evidence.RingRecord.SWA;
 import static io.countersign.protocol.testing.TestRing.MAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.assessment.internal.facts.BoundDevices;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.FakeHolder.Fault;
-import io.countersign.coordinator.internal.assessment.facts.BoundDevices;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.RingChange;

@@ -2,9 +2,9 @@ package io.countersign.coordinator.internal.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.coordinator.internal.assessment.facts.DatabaseView;
-import io.countersign.coordinator.internal.assessment.facts.Observed;
-import io.countersign.coordinator.internal.assessment.findings.DatabaseFindings;
+import io.countersign.assessment.internal.facts.DatabaseView;
+import io.countersign.assessment.internal.facts.Observed;
+import io.countersign.assessment.internal.findings.DatabaseFindings;
 import io.countersign.protocol.testing.PostgresServer;
 import java.io.IOException;
 import java.sql.Connection;

@@ -3,8 +3,9 @@ package io.countersign.coordinator.internal.pause;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.assessment.internal.PauseView;
+import io.countersign.assessment.internal.findings.PauseFindings;
 import io.countersign.coordinator.FakeDevice;
-import io.countersign.coordinator.internal.assessment.findings.PauseFindings;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;

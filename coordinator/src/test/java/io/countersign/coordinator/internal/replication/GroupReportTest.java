@@ -2,9 +2,9 @@ package io.countersign.coordinator.internal.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport;
-import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport.Member;
-import io.countersign.coordinator.internal.assessment.facts.DiskReport;
+import io.countersign.assessment.internal.facts.CoordinatorReport;
+import io.countersign.assessment.internal.facts.CoordinatorReport.Member;
+import io.countersign.assessment.internal.facts.DiskReport;
 import io.countersign.coordinator.internal.replication.MemberStatus.Duty;
 import io.countersign.coordinator.internal.replication.MemberStatus.Stage;
 import java.util.List;

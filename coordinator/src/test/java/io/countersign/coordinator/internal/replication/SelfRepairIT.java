@@ -7,7 +7,7 @@ import static io.countersign.coordinator.internal.replication.TestGroup.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.coordinator.internal.assessment.facts.DiskReport;
+import io.countersign.assessment.internal.facts.DiskReport;
 import io.countersign.coordinator.internal.replication.MemberStatus.Stage;
 import io.countersign.coordinator.internal.replication.TestGroup.Node;
 import io.countersign.coordinator.journal.FileJournalStore;

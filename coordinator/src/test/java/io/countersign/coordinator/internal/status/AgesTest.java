@@ -2,9 +2,9 @@ package io.countersign.coordinator.internal.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.Signs;
 import io.countersign.coordinator.CountsView;
-import io.countersign.coordinator.internal.assessment.Sign;
-import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.HealthBoard;
 import io.countersign.coordinator.internal.health.TestHealth;

@@ -2,7 +2,7 @@ package io.countersign.coordinator.internal.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.coordinator.internal.assessment.findings.IssuerFindings;
+import io.countersign.assessment.internal.findings.IssuerFindings;
 import io.countersign.protocol.evidence.OidcIdentity;
 import java.io.IOException;
 import java.time.Duration;

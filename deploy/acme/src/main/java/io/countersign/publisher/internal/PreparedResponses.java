@@ -1,8 +1,8 @@
 package io.countersign.publisher.internal;
 
-import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Reply;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.DirectoryIteratorException;

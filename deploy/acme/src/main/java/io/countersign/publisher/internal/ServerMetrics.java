@@ -1,12 +1,12 @@
 package io.countersign.publisher.internal;
 
 import io.countersign.admin.Listener;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.findings.FindingMetric;
 import io.countersign.client.internal.Deadline;
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.findings.FindingMetric;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.internal.text.Causes;
+import io.countersign.web.internal.Reply;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;

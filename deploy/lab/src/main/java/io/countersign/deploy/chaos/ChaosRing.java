@@ -1,12 +1,12 @@
 package io.countersign.deploy.chaos;
 
 import io.countersign.admin.internal.hosts.survey.CoordinatorSurvey;
+import io.countersign.assessment.internal.facts.CoordinatorReport;
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.StatusView;
-import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.config.ClientConfig;

@@ -1,6 +1,5 @@
 package io.countersign.deploy.ceremony;
 
-import io.countersign.deploy.review.internal.changes.HourlyBound;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.evidence.AccessPolicy;
@@ -8,6 +7,7 @@ import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.internal.limits.LimitText;
 import io.countersign.protocol.internal.policy.RuleText;
+import io.countersign.sheets.internal.changes.HourlyBound;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

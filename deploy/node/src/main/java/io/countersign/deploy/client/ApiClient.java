@@ -1,5 +1,8 @@
 package io.countersign.deploy.client;
 
+import io.countersign.assessment.internal.Oversight;
+import io.countersign.assessment.internal.PauseView;
+import io.countersign.assessment.internal.Signs;
 import io.countersign.client.ClientException;
 import io.countersign.client.ca.internal.DeviceCrls;
 import io.countersign.client.ca.internal.acme.ValidatorReports;
@@ -13,14 +16,11 @@ import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
-import io.countersign.coordinator.internal.assessment.Oversight;
-import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.custody.RecordProgress;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.history.HistoryPage;
 import io.countersign.coordinator.internal.history.HistoryQuery;
 import io.countersign.coordinator.internal.history.UsedFormats;
-import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.coordinator.internal.retention.ArchivingView;
 import io.countersign.deploy.client.internal.CoordinatorState;
 import io.countersign.deploy.config.ClientConfig;

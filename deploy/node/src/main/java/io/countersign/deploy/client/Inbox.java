@@ -2,6 +2,7 @@ package io.countersign.deploy.client;
 
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.Card;
+import io.countersign.assessment.internal.PauseView;
 import io.countersign.client.internal.Attachments;
 import io.countersign.client.internal.Coordinators;
 import io.countersign.client.internal.CrlAnswer;
@@ -12,7 +13,6 @@ import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.history.HistoryPage;
 import io.countersign.coordinator.internal.history.HistoryQuery;
 import io.countersign.coordinator.internal.pause.HeldRequests;
-import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.coordinator.internal.request.ReleaseView;
 import io.countersign.deploy.client.internal.CardCalls;
 import io.countersign.deploy.client.internal.CardConnection;

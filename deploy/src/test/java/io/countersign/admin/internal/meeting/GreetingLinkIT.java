@@ -3,13 +3,13 @@ package io.countersign.admin.internal.meeting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.coordinator.http.internal.WebListener;
-import io.countersign.coordinator.internal.assessment.LaptopRecords;
+import io.countersign.assessment.internal.LaptopRecords;
 import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.protocol.ceremony.internal.Laptop;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.web.internal.WebListener;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

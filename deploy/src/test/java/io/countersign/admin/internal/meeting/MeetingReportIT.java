@@ -3,7 +3,7 @@ package io.countersign.admin.internal.meeting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.admin.internal.changes.policy.Changes;
-import io.countersign.coordinator.internal.assessment.LaptopRecords;
+import io.countersign.assessment.internal.LaptopRecords;
 import io.countersign.protocol.ceremony.internal.Laptop;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;

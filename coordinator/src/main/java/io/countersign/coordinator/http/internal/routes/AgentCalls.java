@@ -1,11 +1,11 @@
 package io.countersign.coordinator.http.internal.routes;
 
 import io.countersign.coordinator.http.HttpSetup;
-import io.countersign.coordinator.http.internal.Request;
 import io.countersign.coordinator.internal.survival.CardUses;
 import io.countersign.protocol.evidence.AgentCall;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Request;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;

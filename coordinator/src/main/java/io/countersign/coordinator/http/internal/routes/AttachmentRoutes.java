@@ -7,8 +7,6 @@ import static io.countersign.coordinator.http.internal.routes.Route.path;
 import static io.countersign.coordinator.http.internal.routes.Route.pathEnd;
 
 import io.countersign.coordinator.http.HttpSetup;
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.ca.CaStorage;
 import io.countersign.coordinator.internal.status.PolicyDetails;
@@ -18,6 +16,8 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.request.RequesterRights;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Reply;
+import io.countersign.web.internal.Request;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.countersign.coordinator.http.internal.routes;
 
-import io.countersign.coordinator.internal.assessment.Sign;
-import io.countersign.coordinator.internal.assessment.Signs;
+import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.Signs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package io.countersign.coordinator.http.internal.routes;
 
-import io.countersign.coordinator.http.internal.Peer;
-import io.countersign.coordinator.http.internal.Request;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.evidence.internal.request.CardRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Peer;
+import io.countersign.web.internal.Request;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.countersign.coordinator.http.internal.routes;
 
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
-import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport;
+import io.countersign.assessment.internal.facts.CoordinatorReport;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.web.internal.Reply;
+import io.countersign.web.internal.Request;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;

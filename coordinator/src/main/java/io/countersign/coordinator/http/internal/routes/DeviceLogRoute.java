@@ -1,7 +1,5 @@
 package io.countersign.coordinator.http.internal.routes;
 
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
 import io.countersign.coordinator.internal.excerpt.ExcerptRelay;
 import io.countersign.coordinator.internal.history.HistoryPager;
 import io.countersign.protocol.ceremony.internal.Laptop;
@@ -9,6 +7,8 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.node.LogQuestion;
+import io.countersign.web.internal.Reply;
+import io.countersign.web.internal.Request;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;

@@ -2,10 +2,10 @@ package io.countersign.coordinator.http.internal.routes;
 
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.ReleasedSignature;
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.wire.RecordTaker;
+import io.countersign.web.internal.Reply;
+import io.countersign.web.internal.Request;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;

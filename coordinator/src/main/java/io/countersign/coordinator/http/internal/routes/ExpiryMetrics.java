@@ -2,8 +2,8 @@ package io.countersign.coordinator.http.internal.routes;
 
 import static io.countersign.coordinator.http.internal.routes.Metrics.gauge;
 
+import io.countersign.assessment.internal.facts.AuthorityFacts;
 import io.countersign.coordinator.TokenView;
-import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts;
 import io.countersign.coordinator.internal.ca.CaDatabase;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.status.Expiries;

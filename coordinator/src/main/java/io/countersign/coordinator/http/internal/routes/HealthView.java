@@ -1,9 +1,9 @@
 package io.countersign.coordinator.http.internal.routes;
 
+import io.countersign.assessment.internal.facts.Facts;
+import io.countersign.assessment.internal.facts.Margin;
 import io.countersign.coordinator.StatusView;
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.internal.assessment.facts.Facts;
-import io.countersign.coordinator.internal.assessment.facts.Margin;
+import io.countersign.web.internal.Reply;
 import java.util.List;
 import java.util.stream.Collectors;
 

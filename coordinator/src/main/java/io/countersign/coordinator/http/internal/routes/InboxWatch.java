@@ -2,9 +2,9 @@ package io.countersign.coordinator.http.internal.routes;
 
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.RequestView;
-import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Reply;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.countersign.coordinator.http.internal.routes;
 
-import io.countersign.coordinator.http.internal.Query;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.internal.inventory.CertificateQuery;
 import io.countersign.protocol.internal.inventory.CertificateType;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Query;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;

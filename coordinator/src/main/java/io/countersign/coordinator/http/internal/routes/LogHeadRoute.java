@@ -4,11 +4,11 @@ import static io.countersign.coordinator.http.internal.routes.Route.onPost;
 
 import akka.actor.typed.ActorRef;
 import io.countersign.coordinator.CoordinatorCommand;
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.wire.HeadStatement;
+import io.countersign.web.internal.Reply;
+import io.countersign.web.internal.Request;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;

@@ -1,16 +1,16 @@
 package io.countersign.coordinator.http.internal.routes;
 
+import io.countersign.assessment.internal.facts.CoordinatorMargin;
+import io.countersign.assessment.internal.facts.Facts;
+import io.countersign.assessment.internal.facts.Margin;
+import io.countersign.assessment.internal.facts.SiteLoss;
 import io.countersign.coordinator.CountsView;
 import io.countersign.coordinator.StatusView;
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.internal.assessment.facts.CoordinatorMargin;
-import io.countersign.coordinator.internal.assessment.facts.Facts;
-import io.countersign.coordinator.internal.assessment.facts.Margin;
-import io.countersign.coordinator.internal.assessment.facts.SiteLoss;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.internal.backup.CopyState;
+import io.countersign.web.internal.Reply;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;

@@ -4,8 +4,7 @@ import static io.countersign.coordinator.http.internal.routes.Route.onGet;
 import static io.countersign.coordinator.http.internal.routes.Route.path;
 
 import akka.actor.typed.ActorSystem;
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.internal.assessment.facts.OpenPgpKeys;
+import io.countersign.assessment.internal.facts.OpenPgpKeys;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.ca.CaStorage;
 import io.countersign.coordinator.internal.ca.OpenPgpOffers;
@@ -14,6 +13,7 @@ import io.countersign.coordinator.internal.ca.OpenPgpStore;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Reply;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

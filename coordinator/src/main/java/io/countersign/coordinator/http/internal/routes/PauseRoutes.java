@@ -6,12 +6,12 @@ import static io.countersign.coordinator.http.internal.routes.Route.onPost;
 import static io.countersign.coordinator.http.internal.routes.Route.path;
 import static io.countersign.coordinator.http.internal.routes.Route.pathEnd;
 
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
+import io.countersign.assessment.internal.PauseView;
 import io.countersign.coordinator.internal.pause.PauseBoard;
-import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.coordinator.internal.support.Replies;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.web.internal.Reply;
+import io.countersign.web.internal.Request;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

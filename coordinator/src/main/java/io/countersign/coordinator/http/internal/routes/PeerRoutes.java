@@ -1,8 +1,5 @@
 package io.countersign.coordinator.http.internal.routes;
 
-import io.countersign.coordinator.http.internal.Peer;
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
 import io.countersign.coordinator.internal.replication.PeerCall;
 import io.countersign.coordinator.internal.replication.PeerService;
 import io.countersign.protocol.evidence.Ring;
@@ -10,6 +7,9 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.io.DaemonThreads;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Peer;
+import io.countersign.web.internal.Reply;
+import io.countersign.web.internal.Request;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

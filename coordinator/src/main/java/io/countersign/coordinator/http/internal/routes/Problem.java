@@ -2,10 +2,10 @@ package io.countersign.coordinator.http.internal.routes;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.coordinator.CoordinatorCommand;
-import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Reply;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.countersign.coordinator.http.internal.routes;
 
 import akka.actor.typed.ActorRef;
 import io.countersign.coordinator.CoordinatorCommand;
-import io.countersign.coordinator.http.internal.BodyException;
-import io.countersign.coordinator.http.internal.Reply;
+import io.countersign.web.internal.BodyException;
+import io.countersign.web.internal.Reply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;

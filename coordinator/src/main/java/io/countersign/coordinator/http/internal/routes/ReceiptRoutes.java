@@ -4,8 +4,6 @@ import static io.countersign.coordinator.http.internal.routes.Route.concat;
 import static io.countersign.coordinator.http.internal.routes.Route.onGet;
 import static io.countersign.coordinator.http.internal.routes.Route.onPost;
 
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.ca.CaStorage;
 import io.countersign.protocol.evidence.Custody;
@@ -14,6 +12,8 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.backup.CopyReceipt;
 import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Reply;
+import io.countersign.web.internal.Request;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -6,12 +6,12 @@ import static io.countersign.coordinator.http.internal.routes.Route.onPost;
 
 import akka.actor.typed.ActorRef;
 import io.countersign.coordinator.CoordinatorCommand;
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.internal.rehearsal.Answer;
 import io.countersign.protocol.internal.rehearsal.Question;
+import io.countersign.web.internal.Reply;
+import io.countersign.web.internal.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

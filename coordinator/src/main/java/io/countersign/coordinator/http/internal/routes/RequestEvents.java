@@ -2,12 +2,12 @@ package io.countersign.coordinator.http.internal.routes;
 
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.RequestView;
-import io.countersign.coordinator.http.internal.Body;
-import io.countersign.coordinator.http.internal.BodySource;
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Body;
+import io.countersign.web.internal.BodySource;
+import io.countersign.web.internal.Reply;
+import io.countersign.web.internal.Request;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

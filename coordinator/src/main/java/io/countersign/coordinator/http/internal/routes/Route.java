@@ -1,8 +1,8 @@
 package io.countersign.coordinator.http.internal.routes;
 
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.web.internal.Reply;
+import io.countersign.web.internal.Request;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;

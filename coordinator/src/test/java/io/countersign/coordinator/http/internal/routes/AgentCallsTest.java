@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.countersign.coordinator.Rings;
 import io.countersign.coordinator.http.HttpSetup;
-import io.countersign.coordinator.http.internal.Body;
-import io.countersign.coordinator.http.internal.Peer;
-import io.countersign.coordinator.http.internal.Request;
 import io.countersign.coordinator.internal.survival.CardUses;
 import io.countersign.protocol.evidence.AgentCall;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Body;
+import io.countersign.web.internal.Peer;
+import io.countersign.web.internal.Request;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;

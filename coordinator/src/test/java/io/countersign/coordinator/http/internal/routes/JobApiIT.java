@@ -3,14 +3,14 @@ package io.countersign.coordinator.http.internal.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.coordinator.http.internal.Body;
-import io.countersign.coordinator.http.internal.Peer;
-import io.countersign.coordinator.http.internal.Request;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.oidc.JobCall;
 import io.countersign.protocol.testing.MockIssuer;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Body;
+import io.countersign.web.internal.Peer;
+import io.countersign.web.internal.Request;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.URI;

@@ -4,8 +4,8 @@ import static io.countersign.coordinator.http.internal.routes.ApiFixture.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.assessment.internal.PauseView;
 import io.countersign.coordinator.MandateSamples;
-import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;

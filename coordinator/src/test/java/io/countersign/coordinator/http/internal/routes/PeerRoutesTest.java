@@ -2,15 +2,15 @@ package io.countersign.coordinator.http.internal.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.coordinator.http.internal.Body;
-import io.countersign.coordinator.http.internal.Peer;
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
 import io.countersign.coordinator.internal.replication.PeerCall;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Body;
+import io.countersign.web.internal.Peer;
+import io.countersign.web.internal.Reply;
+import io.countersign.web.internal.Request;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;

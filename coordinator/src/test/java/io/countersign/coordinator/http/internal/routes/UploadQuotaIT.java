@@ -3,14 +3,14 @@ package io.countersign.coordinator.http.internal.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.coordinator.http.HttpSetup;
-import io.countersign.coordinator.http.internal.Body;
-import io.countersign.coordinator.http.internal.Peer;
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Body;
+import io.countersign.web.internal.Peer;
+import io.countersign.web.internal.Reply;
+import io.countersign.web.internal.Request;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.countersign.admin.internal.approving;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.admin.Listener;
 import io.countersign.agent.internal.delegation.DelegationCalls;
-import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.sheets.internal.SafeText;
 import java.util.Map;
 
 /**

@@ -1,11 +1,11 @@
 package io.countersign.admin.internal.approving;
 
-import io.countersign.deploy.review.internal.Review;
-import io.countersign.deploy.review.internal.SafeText;
-import io.countersign.deploy.review.internal.documents.BatchSummary;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.internal.text.Plural;
+import io.countersign.sheets.internal.Review;
+import io.countersign.sheets.internal.SafeText;
+import io.countersign.sheets.internal.documents.BatchSummary;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.countersign.admin.internal.approving;
 
-import io.countersign.deploy.review.internal.changes.PolicyReview;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.sheets.internal.changes.PolicyReview;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package io.countersign.admin.internal.approving;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.countersign.deploy.review.internal.Headline;
-import io.countersign.deploy.review.internal.RequestLinks;
-import io.countersign.deploy.review.internal.Review;
-import io.countersign.deploy.review.internal.documents.ReleaseGroup;
 import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.text.Plural;
+import io.countersign.sheets.internal.Headline;
+import io.countersign.sheets.internal.RequestLinks;
+import io.countersign.sheets.internal.Review;
+import io.countersign.sheets.internal.documents.ReleaseGroup;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

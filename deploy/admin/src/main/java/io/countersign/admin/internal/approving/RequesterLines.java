@@ -1,9 +1,9 @@
 package io.countersign.admin.internal.approving;
 
-import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.oidc.JobFacts;
+import io.countersign.sheets.internal.SafeText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

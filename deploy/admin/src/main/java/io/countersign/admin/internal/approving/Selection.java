@@ -4,8 +4,8 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.session.RequestIds;
 import io.countersign.coordinator.RequestView;
-import io.countersign.deploy.review.internal.Review;
 import io.countersign.protocol.internal.policy.ReleasePart;
+import io.countersign.sheets.internal.Review;
 import java.util.List;
 import java.util.Optional;
 

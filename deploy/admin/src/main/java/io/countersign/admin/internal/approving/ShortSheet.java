@@ -1,11 +1,11 @@
 package io.countersign.admin.internal.approving;
 
 import io.countersign.coordinator.RequestView;
-import io.countersign.deploy.review.internal.Headline;
-import io.countersign.deploy.review.internal.RequestLinks;
-import io.countersign.deploy.review.internal.Review;
-import io.countersign.deploy.review.internal.documents.BatchSummary;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.sheets.internal.Headline;
+import io.countersign.sheets.internal.RequestLinks;
+import io.countersign.sheets.internal.Review;
+import io.countersign.sheets.internal.documents.BatchSummary;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,8 +2,8 @@ package io.countersign.admin.internal.approving;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
-import io.countersign.deploy.review.internal.Review;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.sheets.internal.Review;
 
 /**
  * The check of a digest that the approver was told, for a request whose requester has no document

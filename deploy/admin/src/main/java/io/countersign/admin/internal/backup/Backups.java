@@ -11,7 +11,7 @@ import io.countersign.admin.internal.file.Leftovers;
 import io.countersign.admin.internal.hosts.survey.SeenTokens;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
-import io.countersign.coordinator.internal.assessment.facts.RingHosts;
+import io.countersign.assessment.internal.facts.RingHosts;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;

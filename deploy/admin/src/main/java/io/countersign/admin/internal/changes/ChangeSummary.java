@@ -1,9 +1,9 @@
 package io.countersign.admin.internal.changes;
 
-import io.countersign.deploy.review.internal.changes.ConfigurationDiff;
-import io.countersign.deploy.review.internal.changes.Loss;
-import io.countersign.deploy.review.internal.changes.SoleSigners;
 import io.countersign.protocol.evidence.Configuration;
+import io.countersign.sheets.internal.changes.ConfigurationDiff;
+import io.countersign.sheets.internal.changes.Loss;
+import io.countersign.sheets.internal.changes.SoleSigners;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -3,7 +3,7 @@ package io.countersign.admin.internal.changes;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.hosts.survey.CoordinatorSurvey;
 import io.countersign.admin.internal.session.Session;
-import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport;
+import io.countersign.assessment.internal.facts.CoordinatorReport;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.RingRecord.PartyEntry;
 import io.countersign.protocol.evidence.Role;

@@ -1,10 +1,10 @@
 package io.countersign.admin.internal.changes;
 
-import io.countersign.deploy.review.internal.KeyNames;
-import io.countersign.deploy.review.internal.changes.LockCards;
-import io.countersign.deploy.review.internal.changes.Loss;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.sheets.internal.KeyNames;
+import io.countersign.sheets.internal.changes.LockCards;
+import io.countersign.sheets.internal.changes.Loss;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package io.countersign.admin.internal.file;
 
-import io.countersign.deploy.review.internal.evidence.SplitEvidence;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.form.Memo;
 import io.countersign.protocol.internal.record.TrustAnchor;
+import io.countersign.sheets.internal.evidence.SplitEvidence;
 import java.util.List;
 
 /**

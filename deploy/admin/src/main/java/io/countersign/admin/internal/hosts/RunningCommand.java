@@ -1,6 +1,6 @@
 package io.countersign.admin.internal.hosts;
 
-import io.countersign.coordinator.internal.assessment.facts.TooOldNodes;
+import io.countersign.assessment.internal.facts.TooOldNodes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.agent.internal.console.ConsoleFolder;
-import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.assessment.internal.Step;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;

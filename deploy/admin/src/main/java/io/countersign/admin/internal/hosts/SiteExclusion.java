@@ -3,9 +3,9 @@ package io.countersign.admin.internal.hosts;
 import static io.countersign.admin.internal.Mistakes.mistake;
 
 import io.countersign.admin.AdminException;
-import io.countersign.coordinator.internal.assessment.Step;
-import io.countersign.coordinator.internal.assessment.cures.Cures;
-import io.countersign.coordinator.internal.assessment.findings.StolenSite;
+import io.countersign.assessment.internal.Step;
+import io.countersign.assessment.internal.cures.Cures;
+import io.countersign.assessment.internal.findings.StolenSite;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;

@@ -2,8 +2,8 @@ package io.countersign.admin.internal.index;
 
 import static io.countersign.admin.internal.index.IndexPaths.shown;
 
-import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.sheets.internal.SafeText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

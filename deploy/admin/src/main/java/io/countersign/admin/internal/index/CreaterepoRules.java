@@ -3,7 +3,7 @@ package io.countersign.admin.internal.index;
 import io.countersign.client.internal.rpm.RpmContents;
 import io.countersign.client.internal.rpm.RpmContents.Dependency;
 import io.countersign.client.internal.rpm.RpmContents.Kind;
-import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.sheets.internal.SafeText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

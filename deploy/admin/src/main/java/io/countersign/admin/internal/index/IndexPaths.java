@@ -2,7 +2,7 @@ package io.countersign.admin.internal.index;
 
 import static java.util.stream.Collectors.joining;
 
-import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.sheets.internal.SafeText;
 import java.util.List;
 import java.util.StringJoiner;
 

@@ -1,6 +1,6 @@
 package io.countersign.admin.internal.index;
 
-import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.sheets.internal.SafeText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;

@@ -2,8 +2,8 @@ package io.countersign.admin.internal.meeting;
 
 import io.countersign.admin.internal.changes.policy.Names;
 import io.countersign.admin.internal.session.Session;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.findings.ExpiryFindings;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.findings.ExpiryFindings;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.ceremony.internal.Laptop;
 import io.countersign.protocol.evidence.Ring;

@@ -1,12 +1,12 @@
 package io.countersign.admin.internal.meeting;
 
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.FindingCause;
+import io.countersign.assessment.internal.Step;
+import io.countersign.assessment.internal.Wording;
+import io.countersign.assessment.internal.facts.AuthorityFacts;
+import io.countersign.assessment.internal.findings.ExpiryFindings;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.FindingCause;
-import io.countersign.coordinator.internal.assessment.Step;
-import io.countersign.coordinator.internal.assessment.Wording;
-import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts;
-import io.countersign.coordinator.internal.assessment.findings.ExpiryFindings;
 import io.countersign.protocol.evidence.Ring;
 import java.time.Duration;
 import java.time.Instant;

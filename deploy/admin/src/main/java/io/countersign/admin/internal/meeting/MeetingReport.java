@@ -1,10 +1,10 @@
 package io.countersign.admin.internal.meeting;
 
 import io.countersign.admin.internal.changes.policy.Names;
-import io.countersign.deploy.review.internal.changes.RecordTitles;
 import io.countersign.protocol.ceremony.internal.Laptop;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.sheets.internal.changes.RecordTitles;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

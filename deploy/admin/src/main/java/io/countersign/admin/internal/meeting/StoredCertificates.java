@@ -1,10 +1,10 @@
 package io.countersign.admin.internal.meeting;
 
+import io.countersign.assessment.internal.facts.AuthorityFacts;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
-import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts;
 import io.countersign.coordinator.internal.ca.AuthoritySurvey;
 import io.countersign.coordinator.internal.ca.OpenPgpStore;
 import io.countersign.coordinator.internal.ca.ReplicatedCaStorage;

@@ -1,9 +1,9 @@
 package io.countersign.admin.internal.minutes;
 
 import io.countersign.deploy.local.PrivateFiles;
-import io.countersign.deploy.review.internal.evidence.ReleaseEvidence;
-import io.countersign.deploy.review.internal.evidence.SplitEvidence;
 import io.countersign.protocol.offline.EvidenceFile;
+import io.countersign.sheets.internal.evidence.ReleaseEvidence;
+import io.countersign.sheets.internal.evidence.SplitEvidence;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;

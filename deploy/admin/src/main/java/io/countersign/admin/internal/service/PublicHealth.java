@@ -2,10 +2,10 @@ package io.countersign.admin.internal.service;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.hosts.site.UnitReport;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.Finding.State;
-import io.countersign.coordinator.internal.assessment.FindingCause;
-import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.Finding.State;
+import io.countersign.assessment.internal.FindingCause;
+import io.countersign.assessment.internal.Step;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.deploy.tls.AnchoredTls;

@@ -2,10 +2,10 @@ package io.countersign.admin.internal.service;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.FindingCause;
+import io.countersign.assessment.internal.findings.PartyFindings;
 import io.countersign.client.internal.Deadline;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.FindingCause;
-import io.countersign.coordinator.internal.assessment.findings.PartyFindings;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Ring;

@@ -1,6 +1,6 @@
 package io.countersign.admin.internal.session;
 
-import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.assessment.internal.Step;
 import io.countersign.protocol.internal.io.FileAccess;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.countersign.admin.internal.session;
 
 import io.countersign.coordinator.internal.delegation.DelegationView;
-import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.internal.text.Plural;
+import io.countersign.sheets.internal.SafeText;
 import java.time.Instant;
 import java.util.StringJoiner;
 

@@ -1,8 +1,8 @@
 package io.countersign.admin.internal.session;
 
 import io.countersign.admin.internal.hosts.survey.CoordinatorSurvey;
+import io.countersign.assessment.internal.facts.CoordinatorReport;
 import io.countersign.coordinator.StatusView;
-import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport;
 import io.countersign.deploy.client.internal.CoordinatorState;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.node.DeviceToken;

@@ -1,10 +1,10 @@
 package io.countersign.admin.internal.session;
 
+import io.countersign.assessment.internal.BuildDifference;
 import io.countersign.client.Outcome;
 import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.Reply;
 import io.countersign.coordinator.RequestView;
-import io.countersign.coordinator.internal.assessment.BuildDifference;
 import io.countersign.protocol.evidence.Json;
 
 /** The outcome of a signing request, in detail and as a sentence. */

@@ -1,14 +1,14 @@
 package io.countersign.admin.internal.session;
 
 import io.countersign.admin.internal.hosts.survey.ClockSurvey;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.Finding.State;
+import io.countersign.assessment.internal.FindingCause;
+import io.countersign.assessment.internal.Step;
+import io.countersign.assessment.internal.findings.ClockFindings;
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.client.internal.http.WebClient;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.Finding.State;
-import io.countersign.coordinator.internal.assessment.FindingCause;
-import io.countersign.coordinator.internal.assessment.Step;
-import io.countersign.coordinator.internal.assessment.findings.ClockFindings;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.local.RingFolder;

@@ -1,6 +1,6 @@
 package io.countersign.admin.internal.setup;
 
-import static io.countersign.coordinator.internal.assessment.facts.RecommendedRing.CI_REQUESTER;
+import static io.countersign.assessment.internal.facts.RecommendedRing.CI_REQUESTER;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
@@ -11,7 +11,7 @@ import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.admin.internal.changes.member.OidcRequester;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
-import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
+import io.countersign.assessment.internal.facts.RecommendedRing;
 import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;

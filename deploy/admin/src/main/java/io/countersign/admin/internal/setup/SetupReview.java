@@ -3,11 +3,11 @@ package io.countersign.admin.internal.setup;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.signing.openpgp.SubkeyOffer;
+import io.countersign.assessment.internal.facts.RecommendedRing;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
 import io.countersign.client.internal.openpgp.Postdating;
-import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
-import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.deploy.config.internal.SetupBlock;
+import io.countersign.protocol.ceremony.HashWords;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.evidence.AccessPolicy;
@@ -205,7 +205,7 @@ public record SetupReview(Plan plan, SetupBlock setup) {
         .map(file -> SetupBlock.card(file, policy))
         .map(card ->
             "  have %s read the words of their card to you: %s"
-                .formatted(card.name(), EnrolmentFile.words(card)))
+                .formatted(card.name(), HashWords.of(card)))
         .toList();
   }
 

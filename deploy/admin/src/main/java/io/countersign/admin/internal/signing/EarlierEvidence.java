@@ -2,9 +2,9 @@ package io.countersign.admin.internal.signing;
 
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.client.internal.DocumentDigests;
-import io.countersign.deploy.review.internal.evidence.SplitEvidence;
 import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.internal.policy.ReleasePart;
+import io.countersign.sheets.internal.evidence.SplitEvidence;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,13 +7,13 @@ import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Reply;
-import io.countersign.deploy.review.internal.evidence.SplitEvidence;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.record.TrustAnchor;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.Findings;
 import io.countersign.protocol.offline.Subject;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.sheets.internal.evidence.SplitEvidence;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.countersign.deploy.doctor.internal;
 
-import io.countersign.coordinator.internal.assessment.findings.ExpiryFindings;
+import io.countersign.assessment.internal.findings.ExpiryFindings;
 import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.protocol.internal.text.AddressSecrets;

@@ -2,12 +2,12 @@ package io.countersign.deploy.doctor.internal;
 
 import io.countersign.admin.internal.hosts.ring.LastKnownTokensAndBackups;
 import io.countersign.admin.internal.hosts.survey.CoordinatorSurvey;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.facts.CoordinatorReport;
+import io.countersign.assessment.internal.facts.TokensAndBackups;
+import io.countersign.assessment.internal.findings.Assessment;
 import io.countersign.client.internal.CoordinatorConnection;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.Signs;
-import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport;
-import io.countersign.coordinator.internal.assessment.facts.TokensAndBackups;
-import io.countersign.coordinator.internal.assessment.findings.Assessment;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;

@@ -1,12 +1,12 @@
 package io.countersign.deploy.doctor.internal;
 
 import io.countersign.admin.internal.hosts.site.UnitReport;
-import io.countersign.coordinator.internal.assessment.Stage;
-import io.countersign.coordinator.internal.assessment.Step;
-import io.countersign.coordinator.internal.assessment.cures.Cures;
-import io.countersign.coordinator.internal.assessment.cures.Rebuilding;
-import io.countersign.coordinator.internal.assessment.cures.Restoring;
-import io.countersign.coordinator.internal.assessment.facts.TokensAndBackups;
+import io.countersign.assessment.internal.Stage;
+import io.countersign.assessment.internal.Step;
+import io.countersign.assessment.internal.cures.Cures;
+import io.countersign.assessment.internal.cures.Rebuilding;
+import io.countersign.assessment.internal.cures.Restoring;
+import io.countersign.assessment.internal.facts.TokensAndBackups;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.protocol.engine.internal.token.Protection;

@@ -1,8 +1,8 @@
 package io.countersign.deploy.doctor.internal;
 
 import io.countersign.admin.internal.hosts.RunningCommand;
-import io.countersign.coordinator.internal.assessment.facts.TooOldNodes;
-import io.countersign.coordinator.internal.assessment.findings.ExpiryFindings;
+import io.countersign.assessment.internal.facts.TooOldNodes;
+import io.countersign.assessment.internal.findings.ExpiryFindings;
 import io.countersign.coordinator.shared.NotOurDatabase;
 import io.countersign.deploy.audit.LogAudit;
 import io.countersign.deploy.config.ConfigException;

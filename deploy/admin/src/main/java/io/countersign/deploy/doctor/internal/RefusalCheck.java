@@ -2,12 +2,12 @@ package io.countersign.deploy.doctor.internal;
 
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.hosts.RingHome;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.FindingCause;
-import io.countersign.coordinator.internal.assessment.Step;
-import io.countersign.coordinator.internal.assessment.Wording;
-import io.countersign.coordinator.internal.assessment.cures.Cures;
-import io.countersign.coordinator.internal.assessment.cures.Rebuilding;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.FindingCause;
+import io.countersign.assessment.internal.Step;
+import io.countersign.assessment.internal.Wording;
+import io.countersign.assessment.internal.cures.Cures;
+import io.countersign.assessment.internal.cures.Rebuilding;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;

@@ -1,9 +1,9 @@
 package io.countersign.deploy.doctor.internal;
 
 import io.countersign.admin.internal.hosts.RingHome;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.cures.Cures;
-import io.countersign.coordinator.internal.assessment.findings.TokenTrouble;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.cures.Cures;
+import io.countersign.assessment.internal.findings.TokenTrouble;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;

@@ -1,10 +1,10 @@
 package io.countersign.deploy.doctor.internal;
 
 import io.countersign.admin.internal.hosts.site.UnitReport.Unit;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.Finding.State;
-import io.countersign.coordinator.internal.assessment.FindingCause;
-import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.Finding.State;
+import io.countersign.assessment.internal.FindingCause;
+import io.countersign.assessment.internal.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

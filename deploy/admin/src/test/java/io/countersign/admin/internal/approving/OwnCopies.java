@@ -1,9 +1,9 @@
 package io.countersign.admin.internal.approving;
 
 import io.countersign.client.internal.formats.KeyFacts;
-import io.countersign.deploy.review.internal.documents.CopyComparison;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.sheets.internal.documents.CopyComparison;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

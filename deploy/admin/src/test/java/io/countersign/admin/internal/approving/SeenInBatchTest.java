@@ -2,12 +2,12 @@ package io.countersign.admin.internal.approving;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.deploy.review.internal.documents.CopyComparison;
 import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.sheets.internal.documents.CopyComparison;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

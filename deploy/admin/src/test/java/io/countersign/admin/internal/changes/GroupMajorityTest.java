@@ -2,8 +2,8 @@ package io.countersign.admin.internal.changes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport;
-import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport.Member;
+import io.countersign.assessment.internal.facts.CoordinatorReport;
+import io.countersign.assessment.internal.facts.CoordinatorReport.Member;
 import io.countersign.protocol.evidence.RingRecord.PartyEntry;
 import java.util.List;
 import java.util.stream.Stream;

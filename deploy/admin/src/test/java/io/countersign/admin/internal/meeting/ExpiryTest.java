@@ -2,8 +2,8 @@ package io.countersign.admin.internal.meeting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.assessment.internal.facts.AuthorityFacts;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
-import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;

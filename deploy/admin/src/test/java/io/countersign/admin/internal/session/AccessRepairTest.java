@@ -2,7 +2,7 @@ package io.countersign.admin.internal.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.assessment.internal.Step;
 import io.countersign.deploy.local.RingFolder;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.countersign.admin.internal.session;
 
+import io.countersign.assessment.internal.facts.CoordinatorReport;
+import io.countersign.assessment.internal.facts.CoordinatorReport.Member;
 import io.countersign.client.ClientException;
 import io.countersign.coordinator.StatusView;
-import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport;
-import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport.Member;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.internal.CoordinatorState;
 import io.countersign.protocol.engine.AgreementKey;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.internal.signing.ListedFiles;
 import io.countersign.admin.internal.signing.SigningList;
-import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
+import io.countersign.assessment.internal.facts.RecommendedRing;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.internal.ConnectionFile;

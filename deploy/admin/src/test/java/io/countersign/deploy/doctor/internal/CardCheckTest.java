@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.internal.session.Proposer;
 import io.countersign.agent.CardException;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.FindingCause;
-import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.FindingCause;
+import io.countersign.assessment.internal.Step;
 import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.testing.TestRing;

@@ -2,10 +2,10 @@ package io.countersign.deploy.doctor.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.Finding.State;
-import io.countersign.coordinator.internal.assessment.FindingCause;
-import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.Finding.State;
+import io.countersign.assessment.internal.FindingCause;
+import io.countersign.assessment.internal.Step;
 import io.countersign.deploy.config.Endpoint;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -8,7 +8,7 @@ import io.countersign.admin.internal.changes.join.Welcome;
 import io.countersign.admin.internal.changes.party.FirstToken;
 import io.countersign.admin.internal.changes.party.JoiningDevice;
 import io.countersign.admin.internal.hosts.NodeSettings;
-import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.assessment.internal.Finding;
 import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.engine.internal.token.ProtectedFiles;

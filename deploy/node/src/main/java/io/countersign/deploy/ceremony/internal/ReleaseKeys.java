@@ -1,8 +1,8 @@
 package io.countersign.deploy.ceremony.internal;
 
 import com.typesafe.config.ConfigUtil;
-import io.countersign.coordinator.internal.assessment.facts.DefaultLock;
-import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
+import io.countersign.assessment.internal.facts.DefaultLock;
+import io.countersign.assessment.internal.facts.RecommendedRing;
 import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.protocol.ceremony.Plan;

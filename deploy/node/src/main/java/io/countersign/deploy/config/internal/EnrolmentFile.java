@@ -150,12 +150,7 @@ public record EnrolmentFile(String jws, Enrolment enrolment) {
 
   /** Returns the words that the card's owner reads aloud to whoever enrols it. */
   public String words() {
-    return words(enrolment);
-  }
-
-  /** See {@link #words()}. */
-  public static String words(Enrolment enrolment) {
-    return String.join(" ", HashWords.of(enrolment.fingerprint()));
+    return HashWords.of(enrolment);
   }
 
   /** Returns the file's content. It omits the words, which must travel by another channel. */

@@ -1,7 +1,7 @@
 package io.countersign.deploy.config.internal;
 
 import com.typesafe.config.ConfigUtil;
-import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
+import io.countersign.assessment.internal.facts.RecommendedRing;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;

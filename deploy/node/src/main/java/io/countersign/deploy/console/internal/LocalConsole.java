@@ -1,12 +1,12 @@
 package io.countersign.deploy.console.internal;
 
-import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.config.internal.Origin;
 import io.countersign.deploy.web.internal.Refusal;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.deploy.web.internal.WebServer;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Reply;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Clock;

@@ -1,6 +1,5 @@
 package io.countersign.deploy.console.internal;
 
-import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.internal.Site;
@@ -17,6 +16,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.record.RingSites;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Reply;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;

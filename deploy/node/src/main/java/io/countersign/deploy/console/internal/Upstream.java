@@ -2,9 +2,9 @@ package io.countersign.deploy.console.internal;
 
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.CoordinatorConnection;
-import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.web.internal.Refusal;
 import io.countersign.deploy.web.internal.WebRoute;
+import io.countersign.web.internal.Reply;
 import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.function.UnaryOperator;

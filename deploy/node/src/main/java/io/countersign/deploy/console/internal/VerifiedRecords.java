@@ -1,12 +1,12 @@
 package io.countersign.deploy.console.internal;
 
-import io.countersign.deploy.review.internal.OwnRecord;
-import io.countersign.deploy.review.internal.changes.History;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.sheets.internal.OwnRecord;
+import io.countersign.sheets.internal.changes.History;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.countersign.deploy.notify.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.countersign.assessment.internal.PauseView;
 import io.countersign.coordinator.internal.notice.AnnouncedRefusal;
 import io.countersign.coordinator.internal.notice.AnnouncedRequest;
 import io.countersign.coordinator.internal.notice.Announcement;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
-import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NotifyConfig;
 import io.countersign.deploy.notify.internal.ReleaseNotices.Draft;

@@ -1,10 +1,9 @@
 package io.countersign.deploy.notify.internal;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.countersign.coordinator.internal.assessment.findings.PauseFindings;
-import io.countersign.coordinator.internal.pause.PauseView;
+import io.countersign.assessment.internal.PauseView;
+import io.countersign.assessment.internal.findings.PauseFindings;
 import io.countersign.deploy.config.NotifyConfig;
-import io.countersign.deploy.review.internal.Headline;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -15,6 +14,7 @@ import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.internal.pause.Pause;
 import io.countersign.protocol.internal.pause.Resumers;
 import io.countersign.protocol.internal.subject.NamedFile;
+import io.countersign.sheets.internal.Headline;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,11 +1,11 @@
 package io.countersign.deploy.notify.internal;
 
 import io.countersign.coordinator.internal.notice.Announcement;
-import io.countersign.deploy.review.internal.documents.ReleaseGroup;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.sheets.internal.documents.ReleaseGroup;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.countersign.deploy.web.internal;
 
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
+import io.countersign.web.internal.Reply;
+import io.countersign.web.internal.Request;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.countersign.deploy.web.internal;
 
 import io.countersign.client.internal.http.WebClient;
-import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.tls.UnjudgedTls;
 import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.engine.IdentitySigner;
@@ -10,6 +9,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Reply;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;

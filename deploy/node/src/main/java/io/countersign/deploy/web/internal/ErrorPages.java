@@ -2,9 +2,9 @@ package io.countersign.deploy.web.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Reply;
+import io.countersign.web.internal.Request;
 import java.net.URI;
 import java.util.Base64;
 import java.util.List;

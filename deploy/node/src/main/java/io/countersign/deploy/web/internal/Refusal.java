@@ -1,8 +1,8 @@
 package io.countersign.deploy.web.internal;
 
-import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Reply;
 import org.jspecify.annotations.Nullable;
 
 /** Ends a call to a {@link WebServer} with a problem document. The caller sees the message. */

@@ -1,6 +1,6 @@
 package io.countersign.deploy.web.internal;
 
-import io.countersign.coordinator.http.internal.Origin;
+import io.countersign.web.internal.Origin;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;

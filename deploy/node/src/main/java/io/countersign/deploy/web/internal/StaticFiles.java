@@ -1,7 +1,7 @@
 package io.countersign.deploy.web.internal;
 
-import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Reply;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.countersign.deploy.web.internal;
 
-import io.countersign.coordinator.http.internal.Origin;
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
-import io.countersign.coordinator.http.internal.ResponseBudget;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.web.internal.Origin;
+import io.countersign.web.internal.Reply;
+import io.countersign.web.internal.Request;
+import io.countersign.web.internal.ResponseBudget;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Clock;

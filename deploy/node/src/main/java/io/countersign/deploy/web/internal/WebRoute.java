@@ -1,6 +1,6 @@
 package io.countersign.deploy.web.internal;
 
-import io.countersign.coordinator.http.internal.Reply;
+import io.countersign.web.internal.Reply;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.security.cert.X509Certificate;

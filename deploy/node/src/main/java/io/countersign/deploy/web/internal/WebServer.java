@@ -1,11 +1,11 @@
 package io.countersign.deploy.web.internal;
 
-import io.countersign.coordinator.http.internal.ConnectionThrottle;
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
-import io.countersign.coordinator.http.internal.ResponseBudget;
-import io.countersign.coordinator.http.internal.WebListener;
 import io.countersign.protocol.internal.io.DaemonThreads;
+import io.countersign.web.internal.ConnectionThrottle;
+import io.countersign.web.internal.Reply;
+import io.countersign.web.internal.Request;
+import io.countersign.web.internal.ResponseBudget;
+import io.countersign.web.internal.WebListener;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -3,11 +3,11 @@ package io.countersign.deploy.console.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.web.internal.Refusal;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.web.internal.Reply;
 import java.net.InetAddress;
 import java.time.Clock;
 import java.util.List;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.tls.CardTls;
@@ -26,6 +25,7 @@ import io.countersign.protocol.testing.TestPorts;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import io.countersign.web.internal.Reply;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.countersign.deploy.review.internal.documents.ReleaseGroup;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.oidc.JobFacts;
+import io.countersign.sheets.internal.documents.ReleaseGroup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -2,11 +2,11 @@ package io.countersign.deploy.web.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
+import io.countersign.web.internal.Reply;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -3,10 +3,10 @@ package io.countersign.deploy.web.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.tls.UnjudgedTls;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Reply;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -3,8 +3,8 @@ package io.countersign.deploy.web.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.config.internal.Origin;
+import io.countersign.web.internal.Reply;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

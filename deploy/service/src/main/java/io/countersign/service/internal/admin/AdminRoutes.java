@@ -2,7 +2,6 @@ package io.countersign.service.internal.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.web.internal.StaticFiles;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.engine.AgreementKey;
@@ -17,6 +16,7 @@ import io.countersign.service.internal.node.LifeCycle;
 import io.countersign.service.internal.policy.KeyQuery;
 import io.countersign.service.internal.policy.Policy;
 import io.countersign.service.internal.policy.Role;
+import io.countersign.web.internal.Reply;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.countersign.service.internal.admin;
 
-import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.assessment.internal.Finding;
 import io.countersign.service.internal.audit.Audit;
 import io.countersign.service.internal.keys.EngineStatus;
 import io.countersign.service.internal.node.Status;

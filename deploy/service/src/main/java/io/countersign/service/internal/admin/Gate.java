@@ -1,6 +1,5 @@
 package io.countersign.service.internal.admin;
 
-import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.web.internal.Refusal;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.evidence.Json;
@@ -11,6 +10,7 @@ import io.countersign.service.internal.logon.Peer;
 import io.countersign.service.internal.node.LifeCycle;
 import io.countersign.service.internal.policy.Caller;
 import io.countersign.service.internal.policy.Role;
+import io.countersign.web.internal.Reply;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collections;

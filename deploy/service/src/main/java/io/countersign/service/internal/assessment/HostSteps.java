@@ -1,6 +1,6 @@
 package io.countersign.service.internal.assessment;
 
-import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.assessment.internal.Step;
 import java.util.List;
 
 /**

@@ -1,11 +1,11 @@
 package io.countersign.service.internal.assessment;
 
-import static io.countersign.coordinator.internal.assessment.Finding.State.ADVICE;
-import static io.countersign.coordinator.internal.assessment.Finding.State.NEEDS_STEP;
+import static io.countersign.assessment.internal.Finding.State.ADVICE;
+import static io.countersign.assessment.internal.Finding.State.NEEDS_STEP;
 
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.FindingCause;
-import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.FindingCause;
+import io.countersign.assessment.internal.Step;
 import io.countersign.deploy.web.internal.WebCertificate;
 import io.countersign.protocol.internal.licence.Licence;
 import io.countersign.protocol.internal.licence.Statement;

@@ -1,6 +1,5 @@
 package io.countersign.service.internal.http;
 
-import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.web.internal.Refusal;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -8,6 +7,7 @@ import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.keys.KeyException;
 import io.countersign.service.internal.ops.Result;
 import io.countersign.service.internal.storage.StorageException;
+import io.countersign.web.internal.Reply;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

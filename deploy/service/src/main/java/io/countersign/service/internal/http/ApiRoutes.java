@@ -1,7 +1,6 @@
 package io.countersign.service.internal.http;
 
 import io.countersign.client.internal.CallProof;
-import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.web.internal.Refusal;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.service.internal.ServiceException;
@@ -16,6 +15,7 @@ import io.countersign.service.internal.node.Status;
 import io.countersign.service.internal.node.Unsealed;
 import io.countersign.service.internal.ops.Result;
 import io.countersign.service.internal.policy.Caller;
+import io.countersign.web.internal.Reply;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

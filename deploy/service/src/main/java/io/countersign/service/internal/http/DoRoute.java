@@ -1,11 +1,6 @@
 package io.countersign.service.internal.http;
 
 import io.countersign.client.internal.CallProof;
-import io.countersign.coordinator.http.internal.Body;
-import io.countersign.coordinator.http.internal.BodyException;
-import io.countersign.coordinator.http.internal.BodySource;
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
 import io.countersign.deploy.web.internal.DirectRoute;
 import io.countersign.deploy.web.internal.Refusal;
 import io.countersign.service.internal.ServiceException;
@@ -18,6 +13,11 @@ import io.countersign.service.internal.ops.Input;
 import io.countersign.service.internal.ops.Operations;
 import io.countersign.service.internal.ops.Result;
 import io.countersign.service.internal.policy.Operation;
+import io.countersign.web.internal.Body;
+import io.countersign.web.internal.BodyException;
+import io.countersign.web.internal.BodySource;
+import io.countersign.web.internal.Reply;
+import io.countersign.web.internal.Request;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,7 +1,6 @@
 package io.countersign.service.internal.http;
 
 import io.countersign.client.internal.link.Terminal;
-import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.web.internal.Refusal;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.internal.link.ReplayCache;
@@ -13,6 +12,7 @@ import io.countersign.service.internal.link.LinkKeys;
 import io.countersign.service.internal.node.LifeCycle;
 import io.countersign.service.internal.policy.Product;
 import io.countersign.service.internal.storage.Storage;
+import io.countersign.web.internal.Reply;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;

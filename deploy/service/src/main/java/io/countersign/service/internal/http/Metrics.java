@@ -1,10 +1,10 @@
 package io.countersign.service.internal.http;
 
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.findings.FindingMetric;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.findings.FindingMetric;
 import io.countersign.service.internal.assessment.State;
 import io.countersign.service.internal.node.Status;
+import io.countersign.web.internal.Reply;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;

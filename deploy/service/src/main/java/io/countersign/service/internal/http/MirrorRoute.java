@@ -2,13 +2,13 @@ package io.countersign.service.internal.http;
 
 import io.countersign.client.internal.link.Delivery;
 import io.countersign.client.internal.link.Terminal;
-import io.countersign.coordinator.http.internal.Body;
-import io.countersign.coordinator.http.internal.BodySource;
-import io.countersign.coordinator.http.internal.Reply;
-import io.countersign.coordinator.http.internal.Request;
 import io.countersign.deploy.web.internal.DirectRoute;
 import io.countersign.deploy.web.internal.Refusal;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.web.internal.Body;
+import io.countersign.web.internal.BodySource;
+import io.countersign.web.internal.Reply;
+import io.countersign.web.internal.Request;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;

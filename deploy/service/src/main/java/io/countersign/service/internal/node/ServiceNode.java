@@ -1,9 +1,9 @@
 package io.countersign.service.internal.node;
 
+import io.countersign.assessment.internal.facts.RingHosts;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.client.internal.Unwrapping;
-import io.countersign.coordinator.internal.assessment.facts.RingHosts;
 import io.countersign.deploy.audit.internal.StartedLog;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;

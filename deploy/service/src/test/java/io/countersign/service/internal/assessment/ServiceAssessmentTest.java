@@ -2,8 +2,8 @@ package io.countersign.service.internal.assessment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.Step;
 import io.countersign.protocol.internal.licence.Latest;
 import io.countersign.protocol.internal.licence.Version;
 import io.countersign.service.internal.logon.FetchedKeys;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.assessment.internal.Finding;
 import io.countersign.client.internal.link.Terminal;
 import io.countersign.client.service.DataKey;
 import io.countersign.client.service.Item;
@@ -12,7 +13,6 @@ import io.countersign.client.service.Operation;
 import io.countersign.client.service.PendingException;
 import io.countersign.client.service.Sentence;
 import io.countersign.client.service.ServiceClient;
-import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.deploy.config.ConfigBlocks;
 import io.countersign.deploy.node.LogOwners;
 import io.countersign.deploy.tls.UnjudgedTls;

@@ -5,8 +5,8 @@ import static io.countersign.service.internal.node.SimulatedService.MAC;
 import static io.countersign.service.internal.node.SimulatedService.SCHEDULED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.Step;
 import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.assessment.ServiceAssessment;
 import io.countersign.service.internal.assessment.StoreFacts;

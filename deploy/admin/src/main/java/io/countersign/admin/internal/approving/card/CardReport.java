@@ -4,7 +4,7 @@ import io.countersign.agent.internal.CardLocation;
 import io.countersign.agent.internal.PublicCard;
 import io.countersign.deploy.client.internal.HeldLocation;
 import io.countersign.deploy.client.internal.HeldState;
-import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.protocol.ceremony.HashWords;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.Ring;
 import java.security.PublicKey;
@@ -31,7 +31,7 @@ public record CardReport(
         Ring.serial(enrolment.publicKey()),
         enrolment.publicKey().getModulus().bitLength(),
         enrolment.fingerprint().hex(),
-        EnrolmentFile.words(enrolment),
+        HashWords.of(enrolment),
         enrolment.heldAt().isEmpty()
             ? List.of()
             : List.of(new HeldState(enrolment.heldAt(), enrolment.service(), "", 0, 0)));

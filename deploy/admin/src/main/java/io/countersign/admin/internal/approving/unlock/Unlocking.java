@@ -2,13 +2,13 @@ package io.countersign.admin.internal.approving.unlock;
 
 import io.countersign.admin.internal.session.RequestOutcomes;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.assessment.internal.facts.OpenShares;
 import io.countersign.client.Outcome;
 import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.Reply;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.RequestView;
-import io.countersign.coordinator.internal.assessment.facts.OpenShares;
 import io.countersign.protocol.wire.LockState;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.countersign.admin.internal.changes.device;
 
-import io.countersign.deploy.review.internal.Change;
-import io.countersign.deploy.review.internal.changes.ConfigurationDiff;
+import io.countersign.sheets.internal.Change;
+import io.countersign.sheets.internal.changes.ConfigurationDiff;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

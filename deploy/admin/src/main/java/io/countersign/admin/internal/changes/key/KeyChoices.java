@@ -2,8 +2,8 @@ package io.countersign.admin.internal.changes.key;
 
 import io.countersign.admin.internal.changes.policy.LimitChange;
 import io.countersign.admin.internal.changes.policy.Names;
-import io.countersign.coordinator.internal.assessment.facts.DefaultLock;
-import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
+import io.countersign.assessment.internal.facts.DefaultLock;
+import io.countersign.assessment.internal.facts.RecommendedRing;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Purposes;

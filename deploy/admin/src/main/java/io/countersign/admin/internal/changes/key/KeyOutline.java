@@ -1,6 +1,6 @@
 package io.countersign.admin.internal.changes.key;
 
-import io.countersign.coordinator.internal.assessment.facts.DefaultLock;
+import io.countersign.assessment.internal.facts.DefaultLock;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.KeyRecord;

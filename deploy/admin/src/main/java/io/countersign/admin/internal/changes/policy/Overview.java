@@ -1,12 +1,12 @@
 package io.countersign.admin.internal.changes.policy;
 
-import io.countersign.deploy.review.internal.changes.HourlyBound;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.evidence.internal.access.SmallestSets;
+import io.countersign.sheets.internal.changes.HourlyBound;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.countersign.admin.internal.changes.software;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
-import io.countersign.coordinator.internal.assessment.facts.TooOldNodes;
+import io.countersign.assessment.internal.facts.TooOldNodes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Software;

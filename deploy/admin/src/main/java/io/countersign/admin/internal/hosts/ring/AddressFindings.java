@@ -1,9 +1,9 @@
 package io.countersign.admin.internal.hosts.ring;
 
 import io.countersign.admin.internal.session.Session;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.FindingCause;
-import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.FindingCause;
+import io.countersign.assessment.internal.Step;
 import io.countersign.deploy.client.internal.CoordinatorAddresses;
 import java.util.List;
 

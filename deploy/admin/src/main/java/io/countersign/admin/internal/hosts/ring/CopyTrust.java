@@ -1,7 +1,7 @@
 package io.countersign.admin.internal.hosts.ring;
 
-import io.countersign.coordinator.internal.assessment.Wording;
-import io.countersign.coordinator.internal.assessment.facts.Facts;
+import io.countersign.assessment.internal.Wording;
+import io.countersign.assessment.internal.facts.Facts;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.backup.CopyReceipts;

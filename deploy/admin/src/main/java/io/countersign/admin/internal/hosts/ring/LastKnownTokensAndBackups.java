@@ -2,8 +2,8 @@ package io.countersign.admin.internal.hosts.ring;
 
 import io.countersign.admin.internal.hosts.KeptReceipts;
 import io.countersign.admin.internal.hosts.survey.SeenTokens;
-import io.countersign.coordinator.internal.assessment.facts.Facts;
-import io.countersign.coordinator.internal.assessment.facts.TokensAndBackups;
+import io.countersign.assessment.internal.facts.Facts;
+import io.countersign.assessment.internal.facts.TokensAndBackups;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;

@@ -1,8 +1,8 @@
 package io.countersign.admin.internal.hosts.ring;
 
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.FindingCause;
-import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.FindingCause;
+import io.countersign.assessment.internal.Step;
 import io.countersign.coordinator.internal.history.UsedFormats;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;

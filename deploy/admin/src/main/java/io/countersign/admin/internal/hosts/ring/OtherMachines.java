@@ -1,7 +1,7 @@
 package io.countersign.admin.internal.hosts.ring;
 
+import io.countersign.assessment.internal.facts.Margin;
 import io.countersign.coordinator.StatusView;
-import io.countersign.coordinator.internal.assessment.facts.Margin;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Ring;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package io.countersign.admin.internal.hosts.ring;
 
 import io.countersign.admin.internal.hosts.RingHome;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.Finding.State;
-import io.countersign.coordinator.internal.assessment.FindingCause;
-import io.countersign.coordinator.internal.assessment.Step;
-import io.countersign.coordinator.internal.assessment.Wording;
-import io.countersign.coordinator.internal.assessment.cures.Cures;
-import io.countersign.coordinator.internal.assessment.facts.RingHosts;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.Finding.State;
+import io.countersign.assessment.internal.FindingCause;
+import io.countersign.assessment.internal.Step;
+import io.countersign.assessment.internal.Wording;
+import io.countersign.assessment.internal.cures.Cures;
+import io.countersign.assessment.internal.facts.RingHosts;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.protocol.evidence.EvidenceException;

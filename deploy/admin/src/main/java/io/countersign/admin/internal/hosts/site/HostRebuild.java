@@ -11,7 +11,7 @@ import io.countersign.admin.internal.changes.party.Newcomer;
 import io.countersign.admin.internal.changes.party.RebuildRequest;
 import io.countersign.admin.internal.hosts.NodeStop;
 import io.countersign.admin.internal.hosts.RingHome;
-import io.countersign.coordinator.internal.assessment.cures.Rebuilding;
+import io.countersign.assessment.internal.cures.Rebuilding;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.guard.SoftwareHash;
 import io.countersign.deploy.local.NodeProcess;

@@ -1,10 +1,10 @@
 package io.countersign.admin.internal.hosts.survey;
 
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.Wording;
+import io.countersign.assessment.internal.findings.ClockFindings;
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.CoordinatorConnection;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.Wording;
-import io.countersign.coordinator.internal.assessment.findings.ClockFindings;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.internal.Site;
 import io.countersign.deploy.tls.UnjudgedTls;

@@ -1,15 +1,15 @@
 package io.countersign.admin.internal.hosts.survey;
 
+import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.facts.CoordinatorReport;
+import io.countersign.assessment.internal.facts.CoordinatorReport.Member;
+import io.countersign.assessment.internal.facts.TokensAndBackups;
+import io.countersign.assessment.internal.facts.TooOldNodes;
+import io.countersign.assessment.internal.findings.Assessment;
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.client.internal.Coordinators;
-import io.countersign.coordinator.internal.assessment.Sign;
-import io.countersign.coordinator.internal.assessment.Signs;
-import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport;
-import io.countersign.coordinator.internal.assessment.facts.CoordinatorReport.Member;
-import io.countersign.coordinator.internal.assessment.facts.TokensAndBackups;
-import io.countersign.coordinator.internal.assessment.facts.TooOldNodes;
-import io.countersign.coordinator.internal.assessment.findings.Assessment;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.internal.CoordinatorState;

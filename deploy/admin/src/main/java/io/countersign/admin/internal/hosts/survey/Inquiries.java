@@ -1,8 +1,8 @@
 package io.countersign.admin.internal.hosts.survey;
 
+import io.countersign.assessment.internal.facts.Observed;
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.Deadline;
-import io.countersign.coordinator.internal.assessment.facts.Observed;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.internal.io.DaemonThreads;
 import java.io.IOException;

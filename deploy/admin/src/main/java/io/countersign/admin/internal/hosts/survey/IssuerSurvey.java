@@ -1,8 +1,8 @@
 package io.countersign.admin.internal.hosts.survey;
 
+import io.countersign.assessment.internal.facts.Issuer;
+import io.countersign.assessment.internal.facts.Observed;
 import io.countersign.client.internal.OidcIssuer;
-import io.countersign.coordinator.internal.assessment.facts.Issuer;
-import io.countersign.coordinator.internal.assessment.facts.Observed;
 import io.countersign.protocol.evidence.OidcIdentity;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.countersign.admin.internal.hosts.survey;
 
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.FindingCause;
-import io.countersign.coordinator.internal.assessment.Wording;
-import io.countersign.coordinator.internal.assessment.cures.Cures;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.FindingCause;
+import io.countersign.assessment.internal.Wording;
+import io.countersign.assessment.internal.cures.Cures;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Custody;

@@ -1,8 +1,8 @@
 package io.countersign.admin.internal.hosts.survey;
 
+import io.countersign.assessment.internal.facts.AuthorityFacts.Served;
+import io.countersign.assessment.internal.facts.Observed;
 import io.countersign.client.internal.http.Proxies;
-import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts.Served;
-import io.countersign.coordinator.internal.assessment.facts.Observed;
 import io.countersign.protocol.internal.policy.LargeContent;
 import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.thresholdrsa.Octets;

@@ -1,11 +1,11 @@
 package io.countersign.admin.internal.hosts.survey;
 
+import io.countersign.assessment.internal.Oversight;
+import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.facts.Facts;
+import io.countersign.assessment.internal.findings.IssuerFindings;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
-import io.countersign.coordinator.internal.assessment.Oversight;
-import io.countersign.coordinator.internal.assessment.Signs;
-import io.countersign.coordinator.internal.assessment.facts.Facts;
-import io.countersign.coordinator.internal.assessment.findings.IssuerFindings;
 import io.countersign.coordinator.internal.custody.RecordProgress;
 import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.deploy.client.ApiClient;

@@ -1,9 +1,9 @@
 package io.countersign.admin.internal.hosts.survey;
 
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.Signs;
-import io.countersign.coordinator.internal.assessment.facts.Facts;
-import io.countersign.coordinator.internal.assessment.findings.ProtectionFindings;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.facts.Facts;
+import io.countersign.assessment.internal.findings.ProtectionFindings;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Name;

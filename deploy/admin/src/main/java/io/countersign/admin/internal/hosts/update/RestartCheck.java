@@ -1,7 +1,7 @@
 package io.countersign.admin.internal.hosts.update;
 
 import io.countersign.admin.internal.hosts.RunningCommand;
-import io.countersign.coordinator.internal.assessment.facts.TooOldNodes;
+import io.countersign.assessment.internal.facts.TooOldNodes;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.local.NodeProcess;

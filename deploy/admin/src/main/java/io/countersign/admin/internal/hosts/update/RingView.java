@@ -1,7 +1,7 @@
 package io.countersign.admin.internal.hosts.update;
 
+import io.countersign.assessment.internal.facts.Margin;
 import io.countersign.coordinator.StatusView;
-import io.countersign.coordinator.internal.assessment.facts.Margin;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;

@@ -2,9 +2,9 @@ package io.countersign.admin.internal.incidents.devicelog;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.countersign.coordinator.internal.history.HistoryCsv;
-import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.internal.node.LogExcerpt;
 import io.countersign.protocol.internal.subject.NamedFile;
+import io.countersign.sheets.internal.SafeText;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

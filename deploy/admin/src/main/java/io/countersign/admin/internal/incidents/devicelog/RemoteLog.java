@@ -1,12 +1,12 @@
 package io.countersign.admin.internal.incidents.devicelog;
 
-import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.node.LogExcerpt;
 import io.countersign.protocol.internal.node.LogQuestion;
+import io.countersign.sheets.internal.SafeText;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

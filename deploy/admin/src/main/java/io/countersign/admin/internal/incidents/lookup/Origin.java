@@ -2,9 +2,9 @@ package io.countersign.admin.internal.incidents.lookup;
 
 import io.countersign.admin.internal.incidents.audit.RequestSearch;
 import io.countersign.coordinator.internal.history.HistoryEntry;
-import io.countersign.deploy.review.internal.SafeText;
-import io.countersign.deploy.review.internal.evidence.EvidenceText;
 import io.countersign.protocol.offline.EvidenceReport;
+import io.countersign.sheets.internal.SafeText;
+import io.countersign.sheets.internal.evidence.EvidenceText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.countersign.admin.internal.incidents.pause;
 
+import io.countersign.assessment.internal.PauseView;
 import io.countersign.coordinator.internal.pause.HeldRequests;
-import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.deploy.client.Inbox;
 import java.util.List;
 import java.util.Optional;

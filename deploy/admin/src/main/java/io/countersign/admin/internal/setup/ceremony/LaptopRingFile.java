@@ -2,7 +2,7 @@ package io.countersign.admin.internal.setup.ceremony;
 
 import com.typesafe.config.ConfigUtil;
 import io.countersign.admin.internal.file.OutputFile;
-import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
+import io.countersign.assessment.internal.facts.RecommendedRing;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.RingFileReader;
 import io.countersign.deploy.config.internal.ProblemList;

@@ -2,8 +2,8 @@ package io.countersign.admin.internal.changes.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.deploy.review.internal.Change;
-import io.countersign.deploy.review.internal.changes.ConfigurationDiff;
+import io.countersign.sheets.internal.Change;
+import io.countersign.sheets.internal.changes.ConfigurationDiff;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

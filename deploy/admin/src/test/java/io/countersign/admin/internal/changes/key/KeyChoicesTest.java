@@ -3,7 +3,7 @@ package io.countersign.admin.internal.changes.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.coordinator.internal.assessment.facts.DefaultLock;
+import io.countersign.assessment.internal.facts.DefaultLock;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.countersign.admin.internal.hosts.survey.IssuerSurvey;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.findings.IssuerFindings;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.findings.IssuerFindings;
 import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;

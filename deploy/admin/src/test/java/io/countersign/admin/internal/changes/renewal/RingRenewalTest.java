@@ -3,7 +3,7 @@ package io.countersign.admin.internal.changes.renewal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.coordinator.internal.assessment.findings.ExpiryFindings;
+import io.countersign.assessment.internal.findings.ExpiryFindings;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.protocol.evidence.Ring;

@@ -2,7 +2,7 @@ package io.countersign.admin.internal.hosts.survey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.assessment.internal.Finding;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.node.ClockOffset;
 import io.countersign.protocol.testing.TestRing;

@@ -2,8 +2,8 @@ package io.countersign.admin.internal.hosts.survey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.findings.IssuerFindings;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.findings.IssuerFindings;
 import io.countersign.protocol.evidence.OidcIdentity;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -2,8 +2,8 @@ package io.countersign.deploy.cli.internal.admin;
 
 import io.countersign.admin.internal.changes.RecordDelivery;
 import io.countersign.admin.internal.session.Session;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.findings.ExpiryFindings;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.findings.ExpiryFindings;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.local.RingFolder;

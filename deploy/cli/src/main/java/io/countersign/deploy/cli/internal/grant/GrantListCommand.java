@@ -2,8 +2,8 @@ package io.countersign.deploy.cli.internal.grant;
 
 import io.countersign.admin.internal.approving.Approver;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.assessment.internal.LiveGrant;
 import io.countersign.client.internal.Grants;
-import io.countersign.coordinator.internal.assessment.LiveGrant;
 import io.countersign.coordinator.internal.request.OversightViews;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.inbox.ApproverOptions;

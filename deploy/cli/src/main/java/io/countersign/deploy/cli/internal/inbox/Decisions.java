@@ -12,9 +12,9 @@ import io.countersign.admin.internal.approving.ShortSheet;
 import io.countersign.agent.internal.delegation.DelegationCalls.Outcome;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
+import io.countersign.sheets.internal.SafeText;
 import java.util.List;
 import java.util.Optional;
 

@@ -13,7 +13,7 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.Inbox;
-import io.countersign.deploy.review.internal.evidence.EvidenceView;
+import io.countersign.sheets.internal.evidence.EvidenceView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.countersign.admin.internal.changes.member.NodeReplacement;
 import io.countersign.admin.internal.changes.member.RequesterReplacement;
 import io.countersign.admin.internal.changes.party.RebuildRequest;
 import io.countersign.admin.internal.file.OutputFile;
-import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.assessment.internal.Step;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;

@@ -1,6 +1,6 @@
 package io.countersign.deploy.cli.internal.options;
 
-import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
+import io.countersign.assessment.internal.facts.RecommendedRing;
 import io.countersign.deploy.ceremony.internal.ReleaseKeys;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.internal.limits.FileLimits;

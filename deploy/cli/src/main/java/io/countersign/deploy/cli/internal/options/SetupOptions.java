@@ -2,7 +2,7 @@ package io.countersign.deploy.cli.internal.options;
 
 import io.countersign.admin.internal.setup.CiLookup;
 import io.countersign.admin.internal.setup.SetupReview;
-import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
+import io.countersign.assessment.internal.facts.RecommendedRing;
 import io.countersign.deploy.ceremony.internal.ReleaseKeys;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;

@@ -6,9 +6,9 @@ import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.config.internal.ConnectionFile;
-import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.TrialCards;
+import io.countersign.protocol.ceremony.HashWords;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.Ring;
@@ -65,8 +65,7 @@ final class PeopleOptions {
     for (AccessPolicy.Person person : session.ring().policy().people()) {
       lines.add(
           "%s approves with the card whose words are: %s"
-              .formatted(
-                  person.name(), EnrolmentFile.words(Enrolment.verified(person.enrolment()))));
+              .formatted(person.name(), HashWords.of(Enrolment.verified(person.enrolment()))));
     }
     List<String> locked =
         session.ring().keys().stream()

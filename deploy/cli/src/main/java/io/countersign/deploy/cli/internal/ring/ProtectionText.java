@@ -1,8 +1,8 @@
 package io.countersign.deploy.cli.internal.ring;
 
-import io.countersign.coordinator.internal.assessment.Wording;
-import io.countersign.coordinator.internal.assessment.protections.Protection;
-import io.countersign.coordinator.internal.assessment.protections.Protections;
+import io.countersign.assessment.internal.Wording;
+import io.countersign.assessment.internal.protections.Protection;
+import io.countersign.assessment.internal.protections.Protections;
 import io.countersign.deploy.cli.internal.terminal.FindingText;
 import io.countersign.protocol.internal.text.Plural;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import io.countersign.admin.internal.signing.SigningList;
 import io.countersign.deploy.cli.internal.sign.SeveralFilesReport.FileResult;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
-import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.sheets.internal.SafeText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.countersign.deploy.cli.internal.terminal;
 
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.Step;
-import io.countersign.coordinator.internal.assessment.cures.CurePlan;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.Step;
+import io.countersign.assessment.internal.cures.CurePlan;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.countersign.deploy.cli.internal.unlock;
 
+import io.countersign.assessment.internal.cures.UnlockAdvice;
 import io.countersign.coordinator.LocksView;
-import io.countersign.coordinator.internal.assessment.cures.UnlockAdvice;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;

@@ -1,11 +1,10 @@
 package io.countersign.deploy.simulate.internal.life;
 
+import io.countersign.assessment.internal.facts.RecommendedRing;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.client.internal.ssh.SshSigFormat;
-import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
-import io.countersign.deploy.review.internal.documents.CopyComparison;
 import io.countersign.deploy.simulate.internal.site.Client;
 import io.countersign.deploy.simulate.internal.storage.Scratch;
 import io.countersign.protocol.evidence.AccessPolicy;
@@ -18,6 +17,7 @@ import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.sheets.internal.documents.CopyComparison;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

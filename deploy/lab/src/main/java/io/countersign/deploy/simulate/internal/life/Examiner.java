@@ -1,13 +1,13 @@
 package io.countersign.deploy.simulate.internal.life;
 
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.Step;
+import io.countersign.assessment.internal.facts.Facts;
+import io.countersign.assessment.internal.facts.Margin;
+import io.countersign.assessment.internal.findings.Assessment;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.CoordinatorCommand.Reply;
 import io.countersign.coordinator.LocksView;
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.Step;
-import io.countersign.coordinator.internal.assessment.facts.Facts;
-import io.countersign.coordinator.internal.assessment.facts.Margin;
-import io.countersign.coordinator.internal.assessment.findings.Assessment;
 import io.countersign.deploy.simulate.internal.site.Calls;
 import io.countersign.deploy.simulate.internal.site.World;
 import io.countersign.protocol.evidence.Custody;

@@ -1,7 +1,7 @@
 package io.countersign.deploy.simulate.internal.life;
 
 import io.countersign.admin.internal.backup.BackupPlan;
-import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
+import io.countersign.assessment.internal.facts.RecommendedRing;
 import io.countersign.deploy.simulate.internal.fixture.DerivedKeys;
 import io.countersign.deploy.simulate.internal.site.Calls;
 import io.countersign.deploy.simulate.internal.site.Client;

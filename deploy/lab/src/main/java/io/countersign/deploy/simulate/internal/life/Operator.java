@@ -1,10 +1,10 @@
 package io.countersign.deploy.simulate.internal.life;
 
-import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.FindingCause;
-import io.countersign.coordinator.internal.assessment.Step;
-import io.countersign.coordinator.internal.assessment.cures.CurePlan;
-import io.countersign.coordinator.internal.assessment.findings.Assessment;
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.FindingCause;
+import io.countersign.assessment.internal.Step;
+import io.countersign.assessment.internal.cures.CurePlan;
+import io.countersign.assessment.internal.findings.Assessment;
 import io.countersign.deploy.simulate.internal.fault.Nemesis;
 import io.countersign.deploy.simulate.internal.site.Node;
 import io.countersign.protocol.evidence.RingRecord;

@@ -1,7 +1,7 @@
 package io.countersign.deploy.simulate.internal.life;
 
+import io.countersign.assessment.internal.PauseView;
 import io.countersign.coordinator.internal.pause.PauseBoard;
-import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.deploy.simulate.internal.site.Client;
 import io.countersign.deploy.simulate.internal.site.World;
 import io.countersign.protocol.evidence.EvidenceException;

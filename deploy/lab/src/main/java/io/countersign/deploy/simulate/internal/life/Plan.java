@@ -1,6 +1,6 @@
 package io.countersign.deploy.simulate.internal.life;
 
-import io.countersign.coordinator.internal.assessment.facts.RecommendedRing;
+import io.countersign.assessment.internal.facts.RecommendedRing;
 import io.countersign.deploy.simulate.internal.site.World;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.internal.form.Feature;

@@ -1,6 +1,7 @@
 package io.countersign.deploy.simulate.internal.life;
 
 import akka.actor.typed.ActorRef;
+import io.countersign.assessment.internal.facts.OpenShares;
 import io.countersign.client.ToBeSigned;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.CoordinatorCommand.Found;
@@ -9,7 +10,6 @@ import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
-import io.countersign.coordinator.internal.assessment.facts.OpenShares;
 import io.countersign.deploy.simulate.internal.site.Calls;
 import io.countersign.deploy.simulate.internal.site.Client;
 import io.countersign.deploy.simulate.internal.site.JavaVerifier;

@@ -3,9 +3,9 @@ package io.countersign.deploy.simulate.internal.life;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.admin.internal.hosts.ring.CopyTrust;
-import io.countersign.coordinator.internal.assessment.Step;
-import io.countersign.coordinator.internal.assessment.facts.Facts;
-import io.countersign.coordinator.internal.assessment.findings.Assessment;
+import io.countersign.assessment.internal.Step;
+import io.countersign.assessment.internal.facts.Facts;
+import io.countersign.assessment.internal.findings.Assessment;
 import io.countersign.deploy.simulate.internal.site.Client;
 import io.countersign.deploy.simulate.internal.site.Site;
 import io.countersign.protocol.evidence.Custody;

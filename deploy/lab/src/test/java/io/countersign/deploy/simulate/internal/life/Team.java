@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.admin.internal.incidents.devicelog.DeviceLogs;
 import io.countersign.admin.internal.incidents.pause.PauseTerminal;
+import io.countersign.assessment.internal.PauseView;
 import io.countersign.client.internal.Ticker;
 import io.countersign.coordinator.internal.history.HistoryEntry;
 import io.countersign.coordinator.internal.history.HistoryPage;
 import io.countersign.coordinator.internal.pause.HeldRequests;
 import io.countersign.coordinator.internal.pause.PauseBoard;
-import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.deploy.simulate.internal.fixture.DerivedKeys;
 import io.countersign.deploy.simulate.internal.runtime.SimulatedClock;
 import io.countersign.deploy.simulate.internal.site.Client;

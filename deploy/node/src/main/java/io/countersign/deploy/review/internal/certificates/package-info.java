@@ -1,8 +1,0 @@
-/**
- * Shows X.509 and OpenSSH certificates, CRLs and CSRs as their fields. Start with {@link
- * Asn1Review}.
- */
-@NullMarked
-package io.countersign.deploy.review.internal.certificates;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,131 @@
+package io.countersign.assessment.internal.cures;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.assessment.internal.Finding;
+import io.countersign.assessment.internal.FindingCause;
+import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SiteCommands;
+import io.countersign.assessment.internal.SiteRecords;
+import io.countersign.assessment.internal.Step;
+import io.countersign.assessment.internal.TestReports;
+import io.countersign.assessment.internal.facts.CoordinatorReport;
+import io.countersign.assessment.internal.facts.CoordinatorReport.Member;
+import io.countersign.assessment.internal.facts.TokensAndBackups;
+import io.countersign.assessment.internal.findings.Assessment;
+import io.countersign.assessment.internal.findings.StolenSite;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.testing.TestRing;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** What a ring of three sites is told while par is shut out. */
+class StolenSiteIT {
+  private static final SiteRecords RECORDS = new SiteRecords();
+  private static final String FRA = TestRing.COORDINATOR;
+  private final Ring before = RECORDS.withCoordinators(RECORDS.founded());
+  private final Ring ring = before.snapshot();
+
+  StolenSiteIT() {
+    ring.setShutOut(
+        new StolenSite(ring, "par")
+            .nodes().stream().map(Ring.Party::serial).collect(Collectors.toSet()));
+  }
+
+  private static CoordinatorReport group(String fra, String ams) {
+    return new CoordinatorReport(
+        CoordinatorReport.VERSION,
+        FRA,
+        CoordinatorReport.GROUP,
+        /* forming= */ false,
+        List.of(
+            new Member(FRA, fra, 7, ""),
+            new Member("ams-coordinator", ams, 7, ""),
+            new Member("par-coordinator", Member.SILENT, -1, "")));
+  }
+
+  private static Assessment serving(Ring ring) {
+    return Assessment.of(
+        new TestReports(ring)
+            .from(FRA)
+            .signs(List.of(new Sign("par-coordinator", Sign.DOWN, -1, "")))
+            .state("down", "par")
+            .facts()
+            .with(group(Member.SERVING, Member.READY)));
+  }
+
+  @Test
+  void theCureForATheftReplacesThoseForTheSilentNodes() {
+    assertThat(serving(before).plan()).anyMatch(step -> step.line().contains("countersign@par"));
+
+    Assessment found = serving(ring);
+
+    assertThat(found.findings()).map(Finding::subject).noneMatch(one -> one.matches("\\w+ par-.*"));
+    assertThat(found.findings()).filteredOn(one -> one.has(FindingCause.SITE_SHUT_OUT)).hasSize(1);
+    assertThat(found.plan()).noneMatch(step -> step.line().matches(".*(countersign@par|--undo).*"));
+    assertThat(found.plan())
+        .filteredOn(step -> !step.command().isEmpty())
+        .map(step -> step.on() + ": " + SiteCommands.Call.parse(step.command()).command())
+        .startsWith(
+            "fra: pause",
+            "ams: pause",
+            "fra: member shut-out",
+            "ams: member shut-out",
+            "administrator: member shut-out",
+            FRA + ": node regroup",
+            "ams-coordinator: node regroup",
+            "administrator: member connection",
+            "administrator: node welcome",
+            "par: ring rebuild",
+            "administrator: node replace",
+            "administrator: node welcome",
+            "par: ring rebuild",
+            "administrator: member connection",
+            "administrator: key public",
+            "fra: resume",
+            "ams: resume");
+  }
+
+  @Test
+  void noNewGroupIsAdvisedThatKeepsWhatTheThiefWrote() {
+    Assessment found =
+        Assessment.ofCoordinators(
+            TokensAndBackups.of(ring), Signs.NONE, group(Member.READY, Member.JOINING));
+
+    assertThat(found.plan())
+        .filteredOn(step -> step.command().contains("regroup"))
+        .hasSize(2)
+        .allMatch(step -> step.command().contains("--fresh"));
+  }
+
+  @Test
+  void aSitesHostAdvisesNoReplacementThatLacksTheToken() {
+    assertThat(CurePlan.of(StolenSite.explainAtSite(ring, List.of())))
+        .noneMatch(step -> step.command().contains("rebuild"))
+        .last()
+        .returns("countersign status", Step::line);
+  }
+
+  @Test
+  void nobodyIsSentToASiteThatWasShutOutEarlier() {
+    assertThat(new StolenSite(ring, "fra").containment())
+        .map(Step::on)
+        .containsOnly("ams", "ams-coordinator", "administrator");
+  }
+
+  @Test
+  void eachNewConnectionFileReplacesTheFormerOne() {
+    assertThat(serving(ring).plan())
+        .filteredOn(step -> step.command().contains("connection"))
+        .hasSize(2)
+        .allMatch(step -> step.command().contains("--force"));
+  }
+
+  @Test
+  void theMajorityStays() {
+    assertThat(ring.inForce(Role.COORDINATOR)).hasSize(3);
+  }
+}
