@@ -348,7 +348,7 @@ class ArchitectureIT {
             wire guard reshare.internal internal.policy internal.pause
             internal.node offline ceremony.internal ceremony
             """);
-    // Types such as Ring and Plan call these packages, and are their arguments.
+    // Types such as Ring call these packages, and are their arguments.
     List<String> inCircleWithParent =
         words(
             """
@@ -356,7 +356,6 @@ class ArchitectureIT {
             evidence.internal.custody evidence.internal.delegation evidence.internal.form
             evidence.internal.key evidence.internal.limits evidence.internal.manufacturer
             evidence.internal.oidc evidence.internal.quorum evidence.internal.request
-            ceremony.internal
             """);
 
     String root = "io.countersign.protocol.";

@@ -2,7 +2,7 @@ package io.countersign.deploy.fuzz;
 
 import io.countersign.deploy.config.RingFileReader;
 import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.ceremony.internal.PlanV2;
+import io.countersign.protocol.ceremony.PlanV2;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import java.util.List;

@@ -1,9 +1,5 @@
 package io.countersign.protocol.ceremony;
 
-import io.countersign.protocol.ceremony.internal.PlanAccess;
-import io.countersign.protocol.ceremony.internal.PlanSigners;
-import io.countersign.protocol.ceremony.internal.PlanV1;
-import io.countersign.protocol.ceremony.internal.PlanV2;
 import io.countersign.protocol.ceremony.internal.TrialRules;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Enrolment;

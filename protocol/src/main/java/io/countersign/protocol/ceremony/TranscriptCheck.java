@@ -2,7 +2,6 @@ package io.countersign.protocol.ceremony;
 
 import static java.util.stream.Collectors.joining;
 
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.internal.key.KeyType;

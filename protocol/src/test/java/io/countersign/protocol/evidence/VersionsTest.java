@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.protocol.ceremony.CeremonyMessage;
-import io.countersign.protocol.ceremony.internal.PlanV1;
-import io.countersign.protocol.ceremony.internal.PlanV2;
+import io.countersign.protocol.ceremony.PlanV1;
+import io.countersign.protocol.ceremony.PlanV2;
 import io.countersign.protocol.evidence.internal.delegation.Via;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.evidence.internal.form.Versions;

@@ -2,10 +2,10 @@ package io.countersign.device.ceremony;
 
 import io.countersign.protocol.ceremony.CeremonyMessage;
 import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.ceremony.PlanAccess;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.RingBefore;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.ceremony.internal.TrialRules;
 import io.countersign.protocol.engine.Ci;
 import io.countersign.protocol.engine.IdentitySigner;

@@ -2,7 +2,7 @@ package io.countersign.deploy.ceremony;
 
 import io.countersign.agent.Card;
 import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.ceremony.PlanAccess;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
 import io.countersign.protocol.engine.RsaKeys;

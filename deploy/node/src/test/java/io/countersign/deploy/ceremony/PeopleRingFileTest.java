@@ -9,7 +9,7 @@ import io.countersign.deploy.local.CertificateFiles;
 import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.protocol.ceremony.HashWords;
 import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.ceremony.PlanAccess;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.testing.TestLimits;

@@ -7,7 +7,7 @@ import io.countersign.deploy.config.internal.Site;
 import io.countersign.deploy.config.internal.Sites;
 import io.countersign.deploy.local.ProcessLock;
 import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.ceremony.PlanAccess;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Role;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.assessment.internal.LaptopRecords;
 import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.deploy.tls.TlsKeys;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.web.internal.WebListener;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.admin.internal.changes.policy.Changes;
 import io.countersign.assessment.internal.LaptopRecords;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -15,7 +15,7 @@ import io.countersign.deploy.cli.CountersignCommand;
 import io.countersign.deploy.compat.Samples;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.record.TrustAnchor;

@@ -16,7 +16,7 @@ import io.countersign.assessment.internal.Sign;
 import io.countersign.assessment.internal.SiteRecords;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.TestReports;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;

@@ -1,7 +1,4 @@
-/**
- * Parts of the ceremony that other packages of Countersign share. Not a public API. The released
- * {@code Plan} calls them and is their argument, so the two packages import each other.
- */
+/** Rules of the ceremony that other packages share. They use nothing of {@code ceremony}. */
 @NullMarked
 package io.countersign.protocol.ceremony.internal;
 

@@ -2,7 +2,7 @@ package io.countersign.coordinator.http.internal.routes;
 
 import io.countersign.coordinator.internal.excerpt.ExcerptRelay;
 import io.countersign.coordinator.internal.history.HistoryPager;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SigningRequest;

@@ -16,7 +16,7 @@ import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
-import io.countersign.protocol.ceremony.internal.PublicDataSize;
+import io.countersign.protocol.ceremony.PublicDataSize;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.KeyRecord;

@@ -5,7 +5,7 @@ import io.countersign.admin.internal.session.Session;
 import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.findings.ExpiryFindings;
 import io.countersign.deploy.local.RingFolder;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.net.MeetingHosts;
 import io.countersign.protocol.thresholdrsa.Octets;

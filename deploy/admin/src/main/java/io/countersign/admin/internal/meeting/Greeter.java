@@ -3,7 +3,7 @@ package io.countersign.admin.internal.meeting;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.session.Session;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.web.internal.WebListener;

@@ -7,7 +7,7 @@ import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.PinningException;
 import io.countersign.deploy.tls.RingTls;
 import io.countersign.deploy.tls.TlsKeys;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;

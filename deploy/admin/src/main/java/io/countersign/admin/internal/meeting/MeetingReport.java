@@ -1,7 +1,7 @@
 package io.countersign.admin.internal.meeting;
 
 import io.countersign.admin.internal.changes.policy.Names;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.sheets.internal.changes.RecordTitles;

@@ -13,7 +13,7 @@ import io.countersign.deploy.config.RecordFolder;
 import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.net.MeetingHosts;
 import java.io.IOException;

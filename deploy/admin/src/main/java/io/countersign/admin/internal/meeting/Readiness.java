@@ -8,7 +8,7 @@ import io.countersign.assessment.internal.facts.CoordinatorReport.Member;
 import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.client.ApiException;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.countersign.admin.internal.meeting;
 
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
 import java.time.InstantSource;

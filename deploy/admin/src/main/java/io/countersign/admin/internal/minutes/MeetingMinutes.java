@@ -9,7 +9,7 @@ import io.countersign.client.internal.Deadline;
 import io.countersign.coordinator.journal.FileJournalStore;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.local.RingFolder;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.io.DaemonThreads;

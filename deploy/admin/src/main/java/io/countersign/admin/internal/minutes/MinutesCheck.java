@@ -7,7 +7,7 @@ import io.countersign.admin.internal.minutes.Minutes.Entry;
 import io.countersign.admin.internal.minutes.Minutes.Proof;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.openpgp.KeySignature;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.FileSubject;

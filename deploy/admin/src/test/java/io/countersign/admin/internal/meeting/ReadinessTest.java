@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.assessment.internal.facts.CoordinatorReport;
 import io.countersign.assessment.internal.facts.CoordinatorReport.Member;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.countersign.admin.internal.meeting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;

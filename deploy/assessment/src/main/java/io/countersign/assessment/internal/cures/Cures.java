@@ -6,7 +6,7 @@ import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.facts.PartyState;
 import io.countersign.assessment.internal.facts.RingHosts;
 import io.countersign.assessment.internal.facts.TokensAndBackups;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.backup.CopyState;

@@ -7,7 +7,7 @@ import io.countersign.assessment.internal.facts.Share;
 import io.countersign.assessment.internal.facts.Shares;
 import io.countersign.assessment.internal.facts.TokensAndBackups;
 import io.countersign.coordinator.StatusView;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;

@@ -4,7 +4,7 @@ import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.FindingCause;
 import io.countersign.assessment.internal.Wording;
 import io.countersign.assessment.internal.cures.Cures;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.Ring;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.countersign.assessment.internal.facts.RecommendedRing;
 import io.countersign.assessment.internal.findings.UpgradeFindings;
 import io.countersign.assessment.internal.protections.Protection.Kind;
 import io.countersign.assessment.internal.protections.Protection.State;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.MachineRule;

@@ -1,8 +1,8 @@
 package io.countersign.deploy.ceremony.internal;
 
 import io.countersign.deploy.config.internal.Sites;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.ceremony.internal.Laptop;
 import java.util.ArrayList;
 import java.util.List;
 

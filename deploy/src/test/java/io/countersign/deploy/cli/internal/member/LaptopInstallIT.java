@@ -3,7 +3,7 @@ package io.countersign.deploy.cli.internal.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.assessment.internal.LaptopRecords;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.Ring;
 import org.junit.jupiter.api.Test;
 

@@ -4,7 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.changes.policy.Names;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.client.ApiClient;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Custody;

@@ -12,7 +12,7 @@ import io.countersign.admin.internal.changes.party.DeviceRequest;
 import io.countersign.admin.internal.changes.party.JoinRequest;
 import io.countersign.admin.internal.changes.party.PartyChanges;
 import io.countersign.admin.internal.hosts.CoordinatorStore;
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.record.RingSites;

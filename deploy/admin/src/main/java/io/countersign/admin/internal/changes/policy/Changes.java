@@ -1,6 +1,6 @@
 package io.countersign.admin.internal.changes.policy;
 
-import io.countersign.protocol.ceremony.internal.Laptop;
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;

@@ -6,7 +6,7 @@ import io.countersign.agent.ApproverCard;
 import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.TableRun;
 import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.ceremony.PlanAccess;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;

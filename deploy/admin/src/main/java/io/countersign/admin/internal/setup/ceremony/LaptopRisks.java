@@ -1,8 +1,8 @@
 package io.countersign.admin.internal.setup.ceremony;
 
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
-import io.countersign.protocol.ceremony.internal.Laptop;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import java.util.ArrayList;

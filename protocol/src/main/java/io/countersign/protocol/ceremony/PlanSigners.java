@@ -1,7 +1,5 @@
-package io.countersign.protocol.ceremony.internal;
+package io.countersign.protocol.ceremony;
 
-import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.evidence.internal.access.SmallestSets;
 import io.countersign.protocol.evidence.internal.access.SoleHolders;
 import java.util.ArrayList;

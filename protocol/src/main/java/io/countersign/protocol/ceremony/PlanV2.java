@@ -1,13 +1,14 @@
-package io.countersign.protocol.ceremony.internal;
+package io.countersign.protocol.ceremony;
 
-import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.ceremony.PlanGuard;
-import io.countersign.protocol.ceremony.PlanKey;
-import io.countersign.protocol.ceremony.RingBefore;
+import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import java.util.List;
 
-/** The JSON form of a plan of version 1, which has no access policy. */
-public record PlanV1(
+/**
+ * The JSON form of a plan of version 2 or later. These differ only in the version of the ring's
+ * record 0.
+ */
+@ReadsUpTo(Plan.NEW_RING)
+public record PlanV2(
     int v,
     String ring,
     String nonce,
@@ -19,10 +20,11 @@ public record PlanV1(
     List<PlanKey> keys,
     PlanGuard guard,
     List<Plan.Manufacturer> manufacturers,
-    RingBefore before) {
+    RingBefore before,
+    PlanAccess access) {
 
-  public static PlanV1 of(Plan plan) {
-    return new PlanV1(
+  public static PlanV2 of(Plan plan) {
+    return new PlanV2(
         plan.v(),
         plan.ring(),
         plan.nonce(),
@@ -34,7 +36,8 @@ public record PlanV1(
         plan.keys(),
         plan.guard(),
         plan.manufacturers(),
-        plan.before());
+        plan.before(),
+        plan.access());
   }
 
   /**
@@ -56,6 +59,6 @@ public record PlanV1(
         guard,
         manufacturers,
         before,
-        PlanAccess.NONE);
+        access);
   }
 }

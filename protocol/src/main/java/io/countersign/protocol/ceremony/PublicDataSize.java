@@ -1,6 +1,5 @@
-package io.countersign.protocol.ceremony.internal;
+package io.countersign.protocol.ceremony;
 
-import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.PerfectHashFamily;
 import io.countersign.protocol.thresholdrsa.ProofOfCorrectness;

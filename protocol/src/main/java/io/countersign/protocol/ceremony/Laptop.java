@@ -1,6 +1,5 @@
-package io.countersign.protocol.ceremony.internal;
+package io.countersign.protocol.ceremony;
 
-import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;

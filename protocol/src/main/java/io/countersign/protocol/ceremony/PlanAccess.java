@@ -1,7 +1,6 @@
-package io.countersign.protocol.ceremony.internal;
+package io.countersign.protocol.ceremony;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.internal.form.MayLack;

@@ -1,18 +1,9 @@
-package io.countersign.protocol.ceremony.internal;
+package io.countersign.protocol.ceremony;
 
-import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.ceremony.PlanGuard;
-import io.countersign.protocol.ceremony.PlanKey;
-import io.countersign.protocol.ceremony.RingBefore;
-import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import java.util.List;
 
-/**
- * The JSON form of a plan of version 2 or later. These differ only in the version of the ring's
- * record 0.
- */
-@ReadsUpTo(Plan.NEW_RING)
-public record PlanV2(
+/** The JSON form of a plan of version 1, which has no access policy. */
+public record PlanV1(
     int v,
     String ring,
     String nonce,
@@ -24,11 +15,10 @@ public record PlanV2(
     List<PlanKey> keys,
     PlanGuard guard,
     List<Plan.Manufacturer> manufacturers,
-    RingBefore before,
-    PlanAccess access) {
+    RingBefore before) {
 
-  public static PlanV2 of(Plan plan) {
-    return new PlanV2(
+  public static PlanV1 of(Plan plan) {
+    return new PlanV1(
         plan.v(),
         plan.ring(),
         plan.nonce(),
@@ -40,8 +30,7 @@ public record PlanV2(
         plan.keys(),
         plan.guard(),
         plan.manufacturers(),
-        plan.before(),
-        plan.access());
+        plan.before());
   }
 
   /**
@@ -63,6 +52,6 @@ public record PlanV2(
         guard,
         manufacturers,
         before,
-        access);
+        PlanAccess.NONE);
   }
 }
