@@ -35,6 +35,7 @@ ask 'openpgp revoke' ada
 back_up ada cy
 end_meeting eve ends
 restore_elsewhere ada cy
+cp "$work/ada.clock" "$work/user.clock"
 verify_safe "$work"/{ada,ben,cy,dee,eve,restored} "$(minutes_of ada)" "$(minutes_of eve)"
 send ada master.asc dee
 send ada root.pem dee
