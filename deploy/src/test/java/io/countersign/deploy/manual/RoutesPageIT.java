@@ -63,6 +63,8 @@ class RoutesPageIT {
         This page shows the coordinator's `GET /v1/openapi.json`. [HTTP API](api.md) has an example, the signed objects, and the rules that span several routes.
 
         ## Credentials
+
+        Each route lists its credentials, of which any one is enough.
         %s
         ## Errors
 
@@ -93,7 +95,8 @@ class RoutesPageIT {
         (route.has("security") ? route : api)
             .get("security")
             .valueStream()
-            .map(scheme -> scheme.isEmpty() ? "none" : scheme.fieldNames().next())
+            .map(schemes -> schemes.propertyStream().map(Map.Entry::getKey).toList())
+            .map(names -> names.isEmpty() ? "none" : String.join(" with ", names))
             .collect(joining(", "));
     List<String> rows = new ArrayList<>();
     for (JsonNode listed : route.path("parameters")) {

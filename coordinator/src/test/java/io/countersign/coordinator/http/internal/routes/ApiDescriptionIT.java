@@ -410,7 +410,8 @@ class ApiDescriptionIT {
   void aTokenIsEnoughForWhatIsDescribedSo() throws Exception {
     assertThat(api.send("/v1/tokens", newToken(), "").statusCode()).isEqualTo(200);
     for (Operation operation : operations().values()) {
-      boolean enough = operation.described().path("security").isMissingNode();
+      JsonNode own = operation.described().path("security");
+      boolean enough = own.isMissingNode() || own.findValue("token") != null;
       String target =
           operation
               .path()
