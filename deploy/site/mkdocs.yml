@@ -105,6 +105,7 @@ nav:
       - reference/routes.md
       - reference/exit-codes.md
       - reference/codes.md
+      - reference/findings.md
       - reference/timeouts.md
       - reference/formats.md
       - reference/audit-log.md

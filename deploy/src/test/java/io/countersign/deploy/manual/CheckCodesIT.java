@@ -1,15 +1,12 @@
 package io.countersign.deploy.manual;
 
+import static io.countersign.deploy.manual.ProductSources.matches;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -17,22 +14,15 @@ import org.junit.jupiter.api.Test;
  * generated, because each check names its code where it fails.
  */
 class CheckCodesIT {
-  private static final Path ROOT = ManualIT.repositoryRoot();
   private static final String CODE = "([a-z-]+:[a-z-]+)";
 
-  private final String page = Files.readString(ROOT.resolve("deploy/docs/reference/codes.md"));
+  private final String page = ProductSources.page("codes.md");
 
   /** The strings in the product's sources that have the form of a code. */
-  private final Set<String> inSources = new TreeSet<>();
-
-  CheckCodesIT() throws IOException {
-    for (Path source : ManualIT.files(".*\\.java")) {
-      if (source.toString().contains("/src/main/")
-          && !source.startsWith(ROOT.resolve("deploy/lab"))) {
-        matches("\"" + CODE + "[\":]", Files.readString(source)).forEach(inSources::add);
-      }
-    }
-  }
+  private final Set<String> inSources =
+      ProductSources.all()
+          .flatMap(source -> matches("\"" + CODE + "[\":]", source))
+          .collect(Collectors.toCollection(TreeSet::new));
 
   @Test
   void everyCodeThatThePageExplainsExists() {
@@ -61,9 +51,5 @@ class CheckCodesIT {
 
   private static String subject(String code) {
     return code.substring(0, code.indexOf(':'));
-  }
-
-  private static Stream<String> matches(String regex, String text) {
-    return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1));
   }
 }

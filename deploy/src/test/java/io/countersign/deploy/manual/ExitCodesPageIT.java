@@ -2,16 +2,12 @@ package io.countersign.deploy.manual;
 
 import static io.countersign.deploy.manual.GeneratedPage.row;
 import static io.countersign.deploy.manual.GeneratedPage.table;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.node.NodeExit;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Keeps docs/reference/exit-codes.md equal to the enums of exit codes and their comments. */
@@ -20,12 +16,12 @@ class ExitCodesPageIT {
   void thePageIsCurrent() throws IOException {
     List<String> commands = new ArrayList<>();
     for (ExitCode exit : ExitCode.values()) {
-      commands.add(row(Integer.toString(exit.code()), comment("cli", exit)));
+      commands.add(row(Integer.toString(exit.code()), comment(exit)));
     }
     List<String> nodes = new ArrayList<>();
     for (NodeExit exit : NodeExit.values()) {
       String restarted = NodeExit.restartable(exit.code()) ? "Yes" : "No";
-      nodes.add(row(Integer.toString(exit.code()), comment("node", exit), restarted));
+      nodes.add(row(Integer.toString(exit.code()), comment(exit), restarted));
     }
 
     GeneratedPage.requireCurrent(
@@ -49,16 +45,9 @@ class ExitCodesPageIT {
                 table(nodes, "Code", "Meaning", "Restarted automatically")));
   }
 
-  /** Returns the Markdown comment above a constant, from its source in a module of deploy. */
-  private static String comment(String module, Enum<?> constant) throws IOException {
-    String path =
-        "deploy/%s/src/main/java/%s.java"
-            .formatted(module, constant.getDeclaringClass().getName().replace('.', '/'));
-    Matcher comment =
-        Pattern.compile("((?: */// .*\n)+) *" + constant.name() + "\\(")
-            .matcher(Files.readString(ManualIT.repositoryRoot().resolve(path)));
-
-    assertThat(comment.find()).as("%s has a /// comment in %s", constant, path).isTrue();
-    return comment.group(1).replace("///", "");
+  private static String comment(Enum<?> constant) {
+    String source = ProductSources.of(constant.getDeclaringClass().getSimpleName());
+    return GeneratedPage.comment(source, constant)
+        .orElseThrow(() -> new AssertionError(constant + " needs a /// comment"));
   }
 }

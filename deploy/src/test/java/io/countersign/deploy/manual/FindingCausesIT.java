@@ -1,5 +1,8 @@
 package io.countersign.deploy.manual;
 
+import static io.countersign.deploy.manual.GeneratedPage.row;
+import static io.countersign.deploy.manual.GeneratedPage.table;
+import static io.countersign.deploy.manual.ProductSources.matches;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -9,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -18,11 +20,34 @@ class FindingCausesIT {
   private static final List<String> CODES =
       Stream.of(FindingCause.values()).map(FindingCause::code).toList();
 
+  /** The page has the causes with a comment. The pages on hosts and services have the others. */
+  @Test
+  void thePageIsCurrent() throws IOException {
+    String source = ProductSources.of(FindingCause.class.getSimpleName());
+    List<String> rows = new ArrayList<>();
+    for (FindingCause cause : FindingCause.values()) {
+      GeneratedPage.comment(source, cause)
+          .ifPresent(meaning -> rows.add(row("`" + cause.code() + "`", meaning)));
+    }
+
+    GeneratedPage.requireCurrent(
+        "findings.md",
+        getClass(),
+        """
+        # Findings
+
+        The `cause` of a [finding](../operate/operating.md#findings) is one of these. [Hosts](../operate/operating.md) and [crypto services](../service/service-operators.md#findings) have more.
+        %s
+        A device reports `share-missing`, `share-not-stored`, `restore-unconfirmed` and `build-not-named` among its alarms, with severity `notice`, for as long as they hold.
+        """
+            .formatted(table(rows, "Cause", "Meaning")));
+  }
+
   @Test
   void theManualListsExactlyTheCauses() throws IOException {
     List<String> listed = new ArrayList<>();
     for (String page :
-        List.of("reference/codes.md", "operate/operating.md", "service/service-operators.md")) {
+        List.of("reference/findings.md", "operate/operating.md", "service/service-operators.md")) {
       matches("(?m)^\\| Cause \\| Meaning .*\n((?:\\|.*\n)+)", read("docs/" + page))
           .flatMap(table -> matches("(?m)^\\|([^|]+)", table))
           .flatMap(firstCell -> matches("`([^`]+)`", firstCell))
@@ -61,9 +86,5 @@ class FindingCausesIT {
 
   private static String read(String file) throws IOException {
     return Files.readString(ManualIT.repositoryRoot().resolve("deploy").resolve(file));
-  }
-
-  private static Stream<String> matches(String regex, String text) {
-    return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1));
   }
 }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Compares a generated page of the manual with its sources, or writes it again. */
@@ -34,6 +35,13 @@ public final class GeneratedPage {
     }
 
     assertThat(page).as("The page is out of date. Regenerate it with: " + how).hasContent(expected);
+  }
+
+  /** Returns the Markdown comment above an enum's constant, from the enum's source. */
+  static Optional<String> comment(String source, Enum<?> constant) {
+    return ProductSources.matches("((?: */// .*\n)+) *" + constant.name() + "\\b", source)
+        .findFirst()
+        .map(comment -> comment.replace("///", ""));
   }
 
   /** Returns a Markdown table after an empty line, or nothing if there are no rows. */
