@@ -1,5 +1,6 @@
 package io.countersign.deploy.manual;
 
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -35,6 +37,11 @@ final class ProductSources {
 
     assertThat(found.size()).as("the number of files %s.java", type).isOne();
     return found.getFirst().text();
+  }
+
+  /** Returns the string literals that consist of lower-case letters, digits and hyphens. */
+  static Set<String> names() {
+    return all().flatMap(source -> matches("\"([a-z0-9-]+)\"", source)).collect(toSet());
   }
 
   /** Returns the text of a page in docs/reference. */
