@@ -27,9 +27,10 @@ class SettingsIT {
           "SetupBlock",
           "SiteFields");
 
+  /** A setting's name, as passed to a method of {@code HoconFields}, or to a helper after one. */
   private static final String READ =
-      "\\.(?:has|text|oneOf|texts|number|flag|path|duration|address|endpoint|object|oneOrMore|objects)"
-          + "\\(\\s*\"([a-z0-9-]+)\"";
+      "(?:\\.(?:has|text|oneOf|texts|number|flag|path|duration|address|endpoint|object|oneOrMore"
+          + "|objects)\\(|\\w\\(\\w+,)\\s*\"([a-z0-9-]+)\"";
 
   private final String page = ProductSources.page("configuration.md");
   private final List<String> examples = matches("(?s)```hocon\n(.*?)```", page).toList();
@@ -42,7 +43,7 @@ class SettingsIT {
     Set<String> named = words(Stream.concat(examples.stream(), spans)).collect(toSet());
 
     assertThat(readers.flatMap(source -> matches(READ, source)))
-        .contains("vote-deadline")
+        .contains("vote-deadline", "http-port")
         .filteredOn(setting -> !named.contains(setting))
         .isEmpty();
   }
