@@ -86,7 +86,7 @@
                     <param>io.countersign.device.PeopleDeviceTest</param>
                     <param>io.countersign.device.Prepare*Test</param>
                     <param>io.countersign.device.QuorumTest</param>
-                    <param>io.countersign.device.ReleaseTest</param>
+                    <param>io.countersign.device.HandoutTest</param>
                     <param>io.countersign.device.RestoredDeviceTest</param>
                     <param>io.countersign.device.RevocationTest</param>
                   </targetTests>

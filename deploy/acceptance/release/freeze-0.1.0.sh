@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Freezes one sample of everything that release 0.1.0 stores: RELEASES=FOLDER freeze-0.1.0.sh ARCHIVE.tar.gz
-# FOLDER/0.1.0 is a built checkout of the release. The scenario stored and ReleasedSamplesTest open the archive.
+# FOLDER/0.1.0 is a built checkout of the release. The scenario stored and Version010SamplesTest open the archive.
 # The keys in it protect nothing. The scripts freeze-VERSION.sh do the same for the formats that later releases added.
 archive=$(realpath -m "${1:?name the archive to write}")
 # shellcheck source=deploy/acceptance/lib.sh

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Freezes one sample of every format that release 0.2.0 added: RELEASES=FOLDER freeze-0.2.0.sh ARCHIVE.tar.gz
-# FOLDER/0.2.0 is a built checkout of the release, which writes everything. Release020SamplesIT opens the archive.
+# FOLDER/0.2.0 is a built checkout of the release, which writes everything. Version020SamplesIT opens the archive.
 # Needs jq, node and openssl. The keys in the archive protect nothing.
 version=0.2.0
 # shellcheck source=deploy/acceptance/release/freeze-library.sh

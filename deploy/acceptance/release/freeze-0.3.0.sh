@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Freezes one sample of every format that release 0.3.0 added: RELEASES=FOLDER freeze-0.3.0.sh ARCHIVE.tar.gz
-# FOLDER/0.3.0 is a built checkout of the release, which writes everything. Release030SamplesIT and the scenario stored open the archive.
+# FOLDER/0.3.0 is a built checkout of the release, which writes everything. Version030SamplesIT and the scenario stored open the archive.
 # Needs jq, lego, libsodium, node 20, openssl, pkcs11-tool, softhsm2 and ssh-keygen. The keys in the archive protect nothing.
 version=0.3.0
 # shellcheck source=deploy/acceptance/release/freeze-library.sh

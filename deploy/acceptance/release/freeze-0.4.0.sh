@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Freezes one sample of every format that release 0.4.0 added: RELEASES=FOLDER freeze-0.4.0.sh ARCHIVE.tar.gz
-# FOLDER/0.4.0 is a built checkout of the release, which writes everything. Release040SamplesIT and the scenario stored open the archive.
+# FOLDER/0.4.0 is a built checkout of the release, which writes everything. Version040SamplesIT and the scenario stored open the archive.
 # The ring runs 180, 45 and 40 days ago and today, so that its first requests, certificates, orders and logs are archived.
 # Needs curl, jq, lego, libfaketime, libsodium, node 20, openssl and ssh-keygen. The keys in the archive protect nothing.
 version=0.4.0

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Freezes one sample of every format that release 0.6.0 added: RELEASES=FOLDER freeze-0.6.0.sh ARCHIVE.tar.gz
-# FOLDER/0.6.0 is a built checkout of the release, which writes everything. Release060SamplesIT and the scenario stored open the archive.
+# FOLDER/0.6.0 is a built checkout of the release, which writes everything. Version060SamplesIT and the scenario stored open the archive.
 # Needs this checkout's built tests, gpg, jq, libsodium, minisign, openssl and SoftHSM. The keys in the archive protect nothing.
 version=0.6.0
 # shellcheck source=deploy/acceptance/release/freeze-library.sh

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Freezes one sample of every format that release 0.7.0 added or changed: RELEASES=FOLDER freeze-0.7.0.sh ARCHIVE.tar.gz
-# FOLDER/0.7.0 is a built checkout of the release, which writes everything. Release070SamplesIT and the scenario stored open the archive.
+# FOLDER/0.7.0 is a built checkout of the release, which writes everything. Version070SamplesIT and the scenario stored open the archive.
 # Needs this checkout's built tests, curl, jq, libsodium, Node.js and SoftHSM. The keys in the archive protect nothing.
 version=0.7.0
 # shellcheck source=deploy/acceptance/release/freeze-library.sh

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Freezes one sample of every format that release 0.8.0 added or changed: RELEASES=FOLDER freeze-0.8.0.sh ARCHIVE.tar.gz
-# FOLDER/0.8.0 is a built checkout of the release, which writes everything. Release080SamplesIT, the scenario stored and the check
+# FOLDER/0.8.0 is a built checkout of the release, which writes everything. Version080SamplesIT, the scenario stored and the check
 # stored-laptops open the archive. Needs root, this checkout's built tests, binutils, jq, libfaketime, libsodium and rpm. Its keys protect nothing.
 version=0.8.0
 here=$(realpath "$(dirname "$0")")

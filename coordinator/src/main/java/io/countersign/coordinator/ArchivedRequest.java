@@ -157,7 +157,7 @@ public final class ArchivedRequest {
      * @param list the content of its batch or grant, which the evidence may lack; empty if there is
      *     none
      */
-    void accept(ReleasedEvidence evidence, Octets list) throws IOException;
+    void accept(JournalEvidence evidence, Octets list) throws IOException;
   }
 
   /**
@@ -225,14 +225,14 @@ public final class ArchivedRequest {
   private static void handOver(RequestState stored, Ring ring, Octets list, Sink sink)
       throws IOException {
     ResolvedRequest request = stored.resolved();
-    ReleasedEvidence first = EvidenceWriter.of(stored, ring, line -> "");
+    JournalEvidence first = EvidenceWriter.of(stored, ring, line -> "");
     EvidenceFile bare = first.file().withList(Octets.EMPTY);
     for (int index = 0; index < request.requests().size(); index++) {
       EvidenceFile own =
           request.slice().isEmpty()
               ? bare
               : EvidenceWriter.ofEntry(request, bare, stored.signature().orElseThrow(), index);
-      sink.accept(new ReleasedEvidence(own, first.ringRecord()), list);
+      sink.accept(new JournalEvidence(own, first.ringRecord()), list);
     }
   }
 
@@ -241,15 +241,15 @@ public final class ArchivedRequest {
    *
    * @param id that of the request, or of an entry of its slice
    */
-  public static Optional<ReleasedSignature> signature(RequestState stored, Octets id, Ring ring) {
-    Supplier<ReleasedEvidence> evidence = () -> EvidenceWriter.of(stored, ring, line -> "");
+  public static Optional<VerifiedSignature> signature(RequestState stored, Octets id, Ring ring) {
+    Supplier<JournalEvidence> evidence = () -> EvidenceWriter.of(stored, ring, line -> "");
     return stored
         .signature()
         .map(all ->
             entry(stored.resolved(), id)
-                .map(index -> ReleasedSignature.ofEntry(stored.resolved(), all, index, evidence))
+                .map(index -> VerifiedSignature.ofEntry(stored.resolved(), all, index, evidence))
                 .orElseGet(
-                    () -> ReleasedSignature.stored(stored.resolved(), all, List.of(), evidence)));
+                    () -> VerifiedSignature.stored(stored.resolved(), all, List.of(), evidence)));
   }
 
   private static Optional<Integer> entry(ResolvedRequest request, Octets id) {

@@ -313,7 +313,7 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
    */
   record Found(
       RequestView view,
-      Optional<ReleasedSignature> signature,
+      Optional<VerifiedSignature> signature,
       SignedRequest request,
       Optional<Octets> content)
       implements Reply {}

@@ -205,7 +205,7 @@ final class Wiring {
                 limits.copiesBytes(), claim -> !attempts.isBehind(claim, limits.attemptsAtOnce())),
             channel,
             new EvidenceWriter(setup),
-            ReleasedSignature::stored,
+            VerifiedSignature::stored,
             counters,
             notices,
             vetoes,

@@ -8,7 +8,7 @@ import io.countersign.coordinator.internal.notice.AnnouncedRequest;
 import io.countersign.coordinator.internal.notice.Announcement;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
 import io.countersign.coordinator.internal.request.BlockedRequests;
-import io.countersign.coordinator.internal.request.OversightViews;
+import io.countersign.coordinator.internal.request.NotableRequestViews;
 import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -283,7 +283,7 @@ class CoordinatorIT {
             new CoordinatorCommand.Cancel(
                 id, TestRing.REQUESTER, coordinator.system().ignoreRef()));
     RequestView ended = awaitView(id, RequestView::over);
-    assertThat(OversightViews.of(List.of(ended), RING.ring(), "").differences())
+    assertThat(NotableRequestViews.of(List.of(ended), RING.ring(), "").differences())
         .flatMap(BuildDifference::devices)
         .containsExactly("device-1", "device-2", "device-3");
   }

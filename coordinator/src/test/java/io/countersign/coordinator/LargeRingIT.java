@@ -63,7 +63,7 @@ class LargeRingIT {
       assertThat(found.view().culprits())
           .extracting(RequestView.CulpritView::device)
           .containsExactlyInAnyOrderElementsOf(liars);
-      ReleasedSignature released = found.signature().orElseThrow();
+      VerifiedSignature released = found.signature().orElseThrow();
       Signature verifier = Signature.getInstance("SHA256withRSA");
       verifier.initVerify(ring.ring().key(TestRing.MAIN).orElseThrow().publicKey());
       verifier.update(DOCUMENT);

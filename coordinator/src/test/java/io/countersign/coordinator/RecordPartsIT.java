@@ -57,7 +57,7 @@ class RecordPartsIT {
       SignedRequest request =
           made.request(
               DOCUMENT, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, "parallel", Instant.now());
-      ReleasedSignature released = sign(coordinator, request, DOCUMENT);
+      VerifiedSignature released = sign(coordinator, request, DOCUMENT);
 
       Findings findings =
           EvidenceCheck.verify(
@@ -70,7 +70,7 @@ class RecordPartsIT {
     }
   }
 
-  private static ReleasedSignature sign(
+  private static VerifiedSignature sign(
       TestCoordinator coordinator, SignedRequest request, byte[] document) throws Exception {
     assertThat(coordinator.submit(request, document))
         .isInstanceOf(CoordinatorCommand.Accepted.class);

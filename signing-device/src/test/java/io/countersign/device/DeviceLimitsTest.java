@@ -32,7 +32,7 @@ class DeviceLimitsTest {
 
   @Test
   void refusesALimitThatLetsNothingThrough() {
-    assertThatThrownBy(() -> ReleaseTest.limits(0))
+    assertThatThrownBy(() -> HandoutTest.limits(0))
         .hasMessage("computations must be at least 1, got 0");
   }
 }

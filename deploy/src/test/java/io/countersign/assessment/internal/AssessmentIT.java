@@ -170,9 +170,9 @@ class AssessmentIT {
   void theEndOfAConsolesCertificateIsAnnounced() {
     reports.signs(
         List.of(
-            new Sign("agents-1/console", Sign.UP, -1, "1970-01-21T00:00:00Z"),
-            new Sign("agents-2/console", Sign.UP, -1, "1970-01-23T00:00:00Z"),
-            new Sign("agents-3/console", Sign.UP, -1, "1969-12-31T00:00:00Z")));
+            new SignOfLife("agents-1/console", SignOfLife.UP, -1, "1970-01-21T00:00:00Z"),
+            new SignOfLife("agents-2/console", SignOfLife.UP, -1, "1970-01-23T00:00:00Z"),
+            new SignOfLife("agents-3/console", SignOfLife.UP, -1, "1969-12-31T00:00:00Z")));
     assertThat(with("console-tls-expiring"))
         .extracting(Finding::subject)
         .containsExactly("console of agents-1");
@@ -211,7 +211,7 @@ class AssessmentIT {
     reports.state("down", "device-1").signs(List.of());
     assertThat(commands(with("device-down").get(0))).isNotEmpty();
 
-    reports.signs(List.of(new Sign("hub", Sign.STARTING, 0, "")));
+    reports.signs(List.of(new SignOfLife("hub", SignOfLife.STARTING, 0, "")));
     assertThat(commands(with("device-down").get(0))).isEmpty();
     assertThat(with("device-down").get(0).state()).isEqualTo(State.UNKNOWN);
   }
@@ -677,10 +677,10 @@ class AssessmentIT {
         .anyMatch(one -> commands(one).equals(List.of("key reshare swa --threshold 3")));
   }
 
-  private List<Sign> allUpBut(String name) {
+  private List<SignOfLife> allUpBut(String name) {
     return ring.parties().stream()
         .filter(party -> !party.name().equals(name))
-        .map(party -> new Sign(party.name(), Sign.UP, 0, ""))
+        .map(party -> new SignOfLife(party.name(), SignOfLife.UP, 0, ""))
         .toList();
   }
 
@@ -700,16 +700,18 @@ class AssessmentIT {
     assertThat(assessment().isGood()).isFalse();
 
     reports.signs(
-        new Signs(allUpBut(node)).with(List.of(new Sign(node, Sign.DOWN, -1, ""))).signs());
+        new SignsOfLife(allUpBut(node))
+            .with(List.of(new SignOfLife(node, SignOfLife.DOWN, -1, "")))
+            .signs());
     assertThat(only("approvers-down", State.NEEDS_STEP).subject()).endsWith(node);
   }
 
   @Test
   void lostCardsDoNotCount() {
-    reports.state(Sign.LOST, "ada");
+    reports.state(SignOfLife.LOST, "ada");
     assertThat(commands(only("card-lost", State.NEEDS_STEP)))
         .endsWith("member replace-card ada-new.enrol --words WORDS");
-    reports.state(Sign.LOCKED, "bo");
+    reports.state(SignOfLife.LOCKED, "bo");
     assertThat(margin()).isNegative();
   }
 
@@ -737,7 +739,7 @@ class AssessmentIT {
 
   @Test
   void aLockedCardNeedsAStepFromEachPersonOfAQuorum() {
-    reports.state(Sign.LOCKED, "ada");
+    reports.state(SignOfLife.LOCKED, "ada");
     assertThat(only("card-locked", State.NEEDS_STEP).cure())
         .extracting(Step::on)
         .containsExactly("bo", "cy");

@@ -325,7 +325,7 @@ public final class SiteModel {
       return Assessment.ofCoordinators(
           new TokensAndBackups(
               ring, tokens.stream().map(DeviceToken::outdated).toList(), Optional.of(receipts)),
-          new Signs(
+          new SignsOfLife(
               signs().stream().filter(one -> group.members().contains(node(one.name()))).toList()),
           group.report());
     }
@@ -373,15 +373,17 @@ public final class SiteModel {
         all.sites());
   }
 
-  private List<Sign> signs() {
+  private List<SignOfLife> signs() {
     return ring.parties().stream()
-        .map(one -> new Sign(one.name(), node(one.name()).runs ? Sign.UP : Sign.DOWN, 0, ""))
+        .map(one ->
+            new SignOfLife(
+                one.name(), node(one.name()).runs ? SignOfLife.UP : SignOfLife.DOWN, 0, ""))
         .toList();
   }
 
   private void report(Node device, TestReports reports) {
     if (!device.runs) {
-      reports.state(Sign.DOWN, device.name);
+      reports.state(SignOfLife.DOWN, device.name);
       return;
     }
     device.ticket.ifPresent(

@@ -30,7 +30,7 @@ public final class TestReports {
   private final List<BlockedRequest> blockedRequests = new ArrayList<>();
   private final List<LiveGrant> grants = new ArrayList<>();
   private String coordinator = "hub";
-  private Optional<Signs> signs = Optional.empty();
+  private Optional<SignsOfLife> signs = Optional.empty();
 
   public TestReports(Ring ring) {
     this.ring = ring;
@@ -59,20 +59,20 @@ public final class TestReports {
   }
 
   /** Has all parties assessed, with this evidence. */
-  public TestReports signs(List<Sign> all) {
-    signs = Optional.of(new Signs(all));
+  public TestReports signs(List<SignOfLife> all) {
+    signs = Optional.of(new SignsOfLife(all));
     return this;
   }
 
   /** Adds the devices' tokens to the signs. */
   public TestReports tokens(List<DeviceToken> all) {
-    signs = signs.map(known -> new Signs(known.signs(), all));
+    signs = signs.map(known -> new SignsOfLife(known.signs(), all));
     return this;
   }
 
   /** Adds a clock that is so many seconds ahead of the coordinator's. */
   public TestReports clock(String name, long aheadSeconds) {
-    signs = Optional.of(signs.orElse(Signs.NONE).with(new ClockOffset(name, aheadSeconds)));
+    signs = Optional.of(signs.orElse(SignsOfLife.NONE).with(new ClockOffset(name, aheadSeconds)));
     return this;
   }
 
@@ -157,7 +157,7 @@ public final class TestReports {
                 signs,
                 unread,
                 builds,
-                new Oversight(grants, List.of(), blockedRequests))),
+                new NotableRequests(grants, List.of(), blockedRequests))),
         List.of());
   }
 

@@ -62,7 +62,7 @@ public final class Entries {
     ALL.put("parcels", Parcels::parts);
     ALL.put("pki", Pki::parts);
     ALL.put("records-v3", Records::parts);
-    ALL.put("releases", Releases::parts);
+    ALL.put("releases", LicensedPackages::parts);
     ALL.put("ring-files", RingFiles::parts);
     ALL.put("ring-states", RingStates::parts);
     ALL.put("service", ServiceInputs::parts);

@@ -23,7 +23,7 @@ import io.countersign.protocol.internal.pause.Pause;
 import io.countersign.protocol.internal.pause.PauseReceipt;
 import io.countersign.protocol.internal.pause.Resume;
 import io.countersign.protocol.internal.policy.SigningRule;
-import io.countersign.protocol.offline.ReleaseParts;
+import io.countersign.protocol.offline.HandoutParts;
 import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestRing;
@@ -49,7 +49,7 @@ final class Statements {
     TestMandates mandates = new TestMandates(Scene.MEMORY, Scene.NOW);
     Mandate grant = mandates.grant(5);
     parts.put("batch", mandate(mandates, Batch.PURPOSE, mandates.batch("a", "b")));
-    parts.put("release-line", ReleaseParts.line());
+    parts.put("release-line", HandoutParts.line());
     parts.put("grant", mandate(mandates, Grant.PURPOSE, grant));
     parts.put(
         "mandate-end",

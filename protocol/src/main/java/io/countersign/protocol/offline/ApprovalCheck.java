@@ -146,7 +146,7 @@ final class ApprovalCheck {
 
   /**
    * Returns the time at which to judge an approval. With an access policy, an approval may end long
-   * before its request, so it gets the tolerance that {@link Release#judged} gives the request.
+   * before its request, so it gets the tolerance that {@link Handout#judged} gives the request.
    */
   private Instant judged(String approval) {
     long expires = SignedApproval.expiryOf(approval);

@@ -220,7 +220,7 @@ public final class EvidenceCheck {
         .filter(s -> !ofEntry.equals(Optional.of(s)) || !document.isWholeDocumentOf(asked))
         .ifPresent(s -> document.requireSigned(ring, key, asked.algorithm(), s));
     document.requireOf(asked);
-    Release release = Release.verified(present(file.log(), "the coordinator's log record"), ring);
+    Handout release = Handout.verified(present(file.log(), "the coordinator's log record"), ring);
     requireRecordOf(release);
     requireAllowed(asked);
     if (file.signers().isEmpty()) {
@@ -280,7 +280,7 @@ public final class EvidenceCheck {
   private EvidenceReport found(
       SigningRequest asked,
       Map<String, List<Approver>> approvers,
-      Release release,
+      Handout release,
       Optional<Mandate> mandate,
       @Nullable Signature made) {
     List<Findings.Device> devices = new ArrayList<>();
@@ -303,7 +303,7 @@ public final class EvidenceCheck {
         approvers,
         mandate.map(one -> cover(one, use().orElseThrow().slot())),
         JobFacts.facts(mandate.map(Mandate::parent).orElse(request)),
-        Release.refusals(file.log()));
+        Handout.refusals(file.log()));
   }
 
   private static EvidenceReport.Cover cover(Mandate mandate, int slot) {
@@ -341,7 +341,7 @@ public final class EvidenceCheck {
    * Requires exactly the configuration under which the signature was released. A later one may
    * revoke a party that was trusted then, and an earlier one may trust a revoked party.
    */
-  private void requireRecordOf(Release release) {
+  private void requireRecordOf(Handout release) {
     if (ring.sequence() < release.ringRecord()) {
       throw EvidenceFile.missing("record " + (ring.sequence() + 1) + " of the ring");
     }

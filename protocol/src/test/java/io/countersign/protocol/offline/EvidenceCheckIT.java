@@ -169,12 +169,12 @@ class EvidenceCheckIT {
       assertThat(check(file -> file.withArray("records").add(RING.text())))
           .isEqualTo("ring-record:sequence");
       assertThat(check(file -> file.withArray("records").add(next))).isEqualTo("log:record");
-      assertThat(check(file -> file.put("log", logged(Release.KIND, body("record", 1)))))
+      assertThat(check(file -> file.put("log", logged(Handout.KIND, body("record", 1)))))
           .isEqualTo("evidence:missing");
       assertThat(
               check(file -> {
                 file.withArray("records").add(next);
-                file.put("log", logged(Release.KIND, body("record", 1)));
+                file.put("log", logged(Handout.KIND, body("record", 1)));
               }))
           .isEqualTo("good");
     }
@@ -211,16 +211,16 @@ class EvidenceCheckIT {
 
     private static String checkCommittedAt(long seconds) {
       Instant logged = AT.plusSeconds(86_400);
-      var body = body(Release.COMBINED, seconds);
+      var body = body(Handout.COMBINED, seconds);
       return check(
-          file -> file.put("log", TestEvidence.logged(RING, logged, REQUEST, Release.KIND, body)));
+          file -> file.put("log", TestEvidence.logged(RING, logged, REQUEST, Handout.KIND, body)));
     }
 
     private static String checkAt(Instant released) {
       return check(file ->
           file.put(
               "log",
-              TestEvidence.logged(RING, released, REQUEST, Release.KIND, body("record", 0))));
+              TestEvidence.logged(RING, released, REQUEST, Handout.KIND, body("record", 0))));
     }
   }
 
@@ -294,11 +294,11 @@ class EvidenceCheckIT {
       assertThat(check(file -> file.put("attempt", 2))).isEqualTo("log:request");
       assertThat(check(file -> file.put("log", logged("request-refused", body("record", 0)))))
           .isEqualTo("log");
-      assertThat(check(file -> file.put("log", logged(Release.KIND, body("signature", "00")))))
+      assertThat(check(file -> file.put("log", logged(Handout.KIND, body("signature", "00")))))
           .isEqualTo("log:released");
       assertThat(
               check(file ->
-                  file.put("log", logged(Release.KIND, body("devices", List.of("device-1"))))))
+                  file.put("log", logged(Handout.KIND, body("devices", List.of("device-1"))))))
           .isEqualTo("log:devices");
     }
   }
@@ -467,7 +467,7 @@ class EvidenceCheckIT {
 
   /** Returns the body that the coordinator would have logged, with one field changed. */
   private static Map<String, Object> body(String field, Object value) {
-    Map<String, Object> body = Release.body(1, List.of("device-1", "device-2"), SIGNATURE, 0);
+    Map<String, Object> body = Handout.body(1, List.of("device-1", "device-2"), SIGNATURE, 0);
     body.put(field, value);
     return body;
   }

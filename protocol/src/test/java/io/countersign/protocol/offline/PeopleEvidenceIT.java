@@ -97,7 +97,7 @@ class PeopleEvidenceIT {
       signers.add(
           new EvidenceFile.Signer(s.device(), given, s.vote(), s.y(), s.proof(), s.signature()));
     }
-    Map<String, Object> release = Release.body(1, SIGNERS, signature, records.size() - 1);
+    Map<String, Object> release = Handout.body(1, SIGNERS, signature, records.size() - 1);
     return new EvidenceFile(
         EvidenceFile.TYPE,
         EvidenceFile.VERSION,
@@ -107,7 +107,7 @@ class PeopleEvidenceIT {
         "parallel",
         made.row(),
         signers,
-        TestEvidence.logged(MADE, AT, request, Release.KIND, release));
+        TestEvidence.logged(MADE, AT, request, Handout.KIND, release));
   }
 
   private static List<Approver> approvers(EvidenceFile file) {

@@ -9,8 +9,8 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.offline.EvidenceFile;
+import io.countersign.protocol.offline.Handout;
 import io.countersign.protocol.offline.LineStatement;
-import io.countersign.protocol.offline.Release;
 import io.countersign.protocol.offline.Subject;
 import io.countersign.protocol.thresholdrsa.CombineResult;
 import io.countersign.protocol.thresholdrsa.Combiner;
@@ -164,7 +164,7 @@ public final class TestEvidence {
     List<EvidenceFile.Signer> given = signers.stream().map(this::signer).toList();
     Octets signature = liar == 0 ? signature() : Octets.EMPTY;
     List<String> names = signers.stream().map(i -> key.device(i).name()).toList();
-    Map<String, Object> release = Release.body(attempt, names, signature, 0);
+    Map<String, Object> release = Handout.body(attempt, names, signature, 0);
     return new EvidenceFile(
         EvidenceFile.TYPE,
         EvidenceFile.VERSION,
@@ -174,7 +174,7 @@ public final class TestEvidence {
         header.mode().label(),
         header.row(),
         given,
-        logged(ring, at, request, Release.KIND, release));
+        logged(ring, at, request, Handout.KIND, release));
   }
 
   private Octets signature() {

@@ -62,7 +62,7 @@ export async function isIndex(file) {
   return INDEX_NAME.test(file.name) || rows.some(isChecksum) || await isRepomd(file, text) || isRelease(file, head);
 }
 
-/** Returns the dates of apt's Release as a subject's parameters, as ReleaseDates.java does. @param {Blob} file */
+/** Returns the dates of apt's Release as a subject's parameters, as AptReleaseDates.java does. @param {Blob} file */
 export async function releaseDates(file) {
   const head = await startOf(file, HEAD_BYTES);
   const fields = head.slice(0, head.search(/\n(MD5Sum|SHA1|SHA256|SHA512):\n/) + 1).matchAll(/(?<![^\n])(Date|Valid-Until): ([ -~]{1,64})\n/g);

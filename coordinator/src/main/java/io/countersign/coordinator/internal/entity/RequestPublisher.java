@@ -4,8 +4,8 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import io.countersign.assessment.internal.BuildDifference;
 import io.countersign.coordinator.CoordinatorCommand;
-import io.countersign.coordinator.ReleasedSignature;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.VerifiedSignature;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.coordinator.internal.combine.CombineOutcome;
@@ -60,7 +60,7 @@ final class RequestPublisher {
 
   private Optional<RequestView> shown = Optional.empty();
   private RequestState shownOf = RequestState.EMPTY;
-  private Optional<ReleasedSignature> released = Optional.empty();
+  private Optional<VerifiedSignature> released = Optional.empty();
   private List<Signature> verified = List.of();
   private Optional<Instant> nextReminder = Optional.empty();
 

@@ -1,8 +1,8 @@
 package io.countersign.coordinator.internal.entity;
 
 import akka.actor.typed.ActorRef;
-import io.countersign.coordinator.ReleasedEvidence;
-import io.countersign.coordinator.ReleasedSignature;
+import io.countersign.coordinator.JournalEvidence;
+import io.countersign.coordinator.VerifiedSignature;
 import io.countersign.coordinator.internal.combine.CombineRunner;
 import io.countersign.coordinator.internal.delegation.Authority;
 import io.countersign.coordinator.internal.delegation.LatestBook;
@@ -82,10 +82,10 @@ public record RequestServices(
   /** Verifies a stored signature before it is released, unless it is among the verified (I4). */
   @FunctionalInterface
   public interface Verifier {
-    ReleasedSignature verify(
+    VerifiedSignature verify(
         ResolvedRequest request,
         Octets signature,
         List<Signature> verified,
-        Supplier<ReleasedEvidence> evidence);
+        Supplier<JournalEvidence> evidence);
   }
 }

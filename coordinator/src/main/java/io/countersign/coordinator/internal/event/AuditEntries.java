@@ -5,7 +5,7 @@ import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.internal.request.Refusals;
 import io.countersign.protocol.log.LogEntry;
-import io.countersign.protocol.offline.Release;
+import io.countersign.protocol.offline.Handout;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ public final class AuditEntries {
   static final String CULPRIT = "culprit-found";
 
   /** Entry kind: a committed signature is about to be released. */
-  static final String RELEASED = Release.KIND;
+  static final String RELEASED = Handout.KIND;
 
   /** Entry kind: a request will not be signed. */
   static final String REFUSED = "request-refused";
@@ -88,8 +88,8 @@ public final class AuditEntries {
     RequestEvent.Combined made = committed.combined().orElseThrow();
     List<String> devices = names(committed.last().orElseThrow().order(), committed.resolved());
     Map<String, Object> body =
-        Release.body(made.attempt(), devices, made.signature(), made.ringRecord());
-    body.put(Release.COMBINED, made.at());
+        Handout.body(made.attempt(), devices, made.signature(), made.ringRecord());
+    body.put(Handout.COMBINED, made.at());
     body.put(Refusals.FIELD, made.refused());
     return entry(RELEASED, committed.resolved(), body);
   }

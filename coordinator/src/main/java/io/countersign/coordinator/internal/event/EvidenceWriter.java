@@ -1,7 +1,7 @@
 package io.countersign.coordinator.internal.event;
 
 import io.countersign.coordinator.CoordinatorSetup;
-import io.countersign.coordinator.ReleasedEvidence;
+import io.countersign.coordinator.JournalEvidence;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
@@ -37,7 +37,7 @@ public final class EvidenceWriter {
   }
 
   /** Returns the evidence of a signed request. */
-  public ReleasedEvidence of(RequestState stored) {
+  public JournalEvidence of(RequestState stored) {
     return of(stored, ring, this::statement);
   }
 
@@ -47,7 +47,7 @@ public final class EvidenceWriter {
    *
    * @param statement signs the statement about the log line, for old events that lack one
    */
-  public static ReleasedEvidence of(
+  public static JournalEvidence of(
       RequestState stored, Ring ring, UnaryOperator<String> statement) {
     RequestEvent.AttemptPlanned plan = stored.last().orElseThrow();
     RequestEvent.Signed signed = (RequestEvent.Signed) stored.ending().orElseThrow();
@@ -67,7 +67,7 @@ public final class EvidenceWriter {
                 : signed.statement());
     EvidenceFile covered =
         stored.mandate().cover().map(cover -> file.under(cover.use(cover.content()))).orElse(file);
-    return new ReleasedEvidence(
+    return new JournalEvidence(
         stored.resolved().slice().isPresent()
             ? ofEntry(stored.resolved(), covered, signed.signature(), 0)
             : covered,

@@ -1,6 +1,6 @@
 package io.countersign.coordinator.internal.status;
 
-import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.SignOfLife;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.node.KeptCard;
@@ -18,12 +18,13 @@ public final class KeptCards {
    * only if every node says so.
    */
   private static final List<String> BEST_FIRST =
-      List.of(Sign.UP, Sign.UNKNOWN, Sign.LOCKED, Sign.DOWN, Sign.LOST);
+      List.of(
+          SignOfLife.UP, SignOfLife.UNKNOWN, SignOfLife.LOCKED, SignOfLife.DOWN, SignOfLife.LOST);
 
   private KeptCards() {}
 
   /** Returns the state, without an age; nothing for a card that no node keeps. */
-  public static Optional<Sign> of(Ring ring, Health health, Ring.Agent card) {
+  public static Optional<SignOfLife> of(Ring ring, Health health, Ring.Agent card) {
     return ring.policy().delegations().trustedBy(card.name()).stream()
         .map(node -> at(node, health, card))
         .min(Comparator.comparingInt(sign -> BEST_FIRST.indexOf(sign.state())));
@@ -38,21 +39,22 @@ public final class KeptCards {
     return !keepers.isEmpty()
         && keepers.stream()
             .filter(nodes::contains)
-            .allMatch(node -> at(node, health, card).state().equals(Sign.LOST));
+            .allMatch(node -> at(node, health, card).state().equals(SignOfLife.LOST));
   }
 
-  private static Sign at(String node, Health health, Ring.Agent card) {
+  private static SignOfLife at(String node, Health health, Ring.Agent card) {
     String name = card.name();
     if (health.node(node).filter(Health.Node::reachable).isEmpty()) {
-      return new Sign(name, Sign.DOWN, -1, node + " does not answer");
+      return new SignOfLife(name, SignOfLife.DOWN, -1, node + " does not answer");
     }
     return KeptCard.read(health.policyOf(name, node), card.serial())
         .map(kept ->
             switch (kept) {
-              case USABLE -> new Sign(name, Sign.UP, -1, "");
-              case LOCKED -> new Sign(name, Sign.LOCKED, -1, "at " + node);
-              case GONE -> new Sign(name, Sign.LOST, -1, node + " does not have its key");
+              case USABLE -> new SignOfLife(name, SignOfLife.UP, -1, "");
+              case LOCKED -> new SignOfLife(name, SignOfLife.LOCKED, -1, "at " + node);
+              case GONE ->
+                  new SignOfLife(name, SignOfLife.LOST, -1, node + " does not have its key");
             })
-        .orElseGet(() -> Sign.unknown(name, node + " does not say whether it has the key"));
+        .orElseGet(() -> SignOfLife.unknown(name, node + " does not say whether it has the key"));
   }
 }

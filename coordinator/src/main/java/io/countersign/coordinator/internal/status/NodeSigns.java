@@ -1,7 +1,7 @@
 package io.countersign.coordinator.internal.status;
 
-import io.countersign.assessment.internal.Sign;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SignOfLife;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.assessment.internal.Wording;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.HealthBoard;
@@ -20,15 +20,15 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Builds the signs of life ({@link Signs}) that {@code status} shows, from the coordinator's health
- * probes. They cover approvers' nodes, the cards stored there, heartbeat sources, satellites and
- * the devices' PKCS#11 tokens.
+ * Builds the signs of life ({@link SignsOfLife}) that {@code status} shows, from the coordinator's
+ * health probes. They cover approvers' nodes, the cards stored there, heartbeat sources, satellites
+ * and the devices' PKCS#11 tokens.
  *
  * @param now monotonic time
  */
 record NodeSigns(Ring ring, HealthBoard board, Instant now) {
-  Signs all() {
-    List<Sign> all = new ArrayList<>();
+  SignsOfLife all() {
+    List<SignOfLife> all = new ArrayList<>();
     ring.inForce(Role.AGENTS).forEach(node -> all.add(approvers(node.name())));
     ring.inForce(Role.AGENTS).forEach(node -> console(node.name()).ifPresent(all::add));
     ring.inForce(Role.HEARTBEAT)
@@ -45,7 +45,7 @@ record NodeSigns(Ring ring, HealthBoard board, Instant now) {
         .filter(card -> !card.revoked())
         .flatMap(card -> KeptCards.of(ring, board.latest(), card).stream())
         .forEach(card -> all.add(dated(card)));
-    return new Signs(
+    return new SignsOfLife(
         all,
         ring.inForce(Role.DEVICE).stream().flatMap(one -> token(one.name()).stream()).toList(),
         List.of(),
@@ -62,22 +62,24 @@ record NodeSigns(Ring ring, HealthBoard board, Instant now) {
   }
 
   /** Returns a sign whose detail is the end of the certificate of a node's console. */
-  private Optional<Sign> console(String node) {
+  private Optional<SignOfLife> console(String node) {
     return ConsoleExpiry.read(board.latest().policyOf(ConsoleExpiry.NAME, node))
-        .map(end -> new Sign(node + ConsoleExpiry.NAME, Sign.UP, -1, end.toString()));
+        .map(end -> new SignOfLife(node + ConsoleExpiry.NAME, SignOfLife.UP, -1, end.toString()));
   }
 
-  private Sign dated(Sign card) {
+  private SignOfLife dated(SignOfLife card) {
     long age =
         ring.policy().delegations().trustedBy(card.name()).stream()
             .mapToLong(node -> approvers(node).millis())
             .filter(millis -> millis >= 0)
             .min()
             .orElse(-1);
-    return card.is(Sign.UNKNOWN) ? card : new Sign(card.name(), card.state(), age, card.detail());
+    return card.is(SignOfLife.UNKNOWN)
+        ? card
+        : new SignOfLife(card.name(), card.state(), age, card.detail());
   }
 
-  private Sign approvers(String name) {
+  private SignOfLife approvers(String name) {
     Health health = board.latest();
     Optional<Health.Node> node = health.node(name);
     long age =
@@ -85,11 +87,11 @@ record NodeSigns(Ring ring, HealthBoard board, Instant now) {
             .orElse(-1L);
     return health
         .whyHalted(name)
-        .map(why -> new Sign(name, Sign.HALTED, age, why))
+        .map(why -> new SignOfLife(name, SignOfLife.HALTED, age, why))
         .orElseGet(() ->
-            new Sign(
+            new SignOfLife(
                 name,
-                node.filter(Health.Node::reachable).isPresent() ? Sign.UP : Sign.DOWN,
+                node.filter(Health.Node::reachable).isPresent() ? SignOfLife.UP : SignOfLife.DOWN,
                 age,
                 ""));
   }
@@ -98,7 +100,7 @@ record NodeSigns(Ring ring, HealthBoard board, Instant now) {
    * Returns the state of a heartbeat source or satellite, from the reports of the devices that it
    * guards. A device no longer hears it once the silence exceeds the guard's limit.
    */
-  private Sign heard(
+  private SignOfLife heard(
       String name, Function<GuardPolicy, List<String>> members, Function<GuardPolicy, Long> limit) {
     List<GuardPolicy> guards =
         ring.inForce(Role.DEVICE).stream()
@@ -106,7 +108,7 @@ record NodeSigns(Ring ring, HealthBoard board, Instant now) {
             .filter(guard -> members.apply(guard).contains(name))
             .toList();
     if (guards.isEmpty()) {
-      return new Sign(name, Sign.UNASKED, -1, "it guards no device");
+      return new SignOfLife(name, SignOfLife.UNASKED, -1, "it guards no device");
     }
     List<Long> ages = new ArrayList<>();
     List<String> deaf = new ArrayList<>();
@@ -118,14 +120,14 @@ record NodeSigns(Ring ring, HealthBoard board, Instant now) {
       }
     }
     if (ages.isEmpty()) {
-      return Sign.unknown(name, "no device reports it");
+      return SignOfLife.unknown(name, "no device reports it");
     }
     long age = ages.stream().min(Long::compare).orElseThrow();
     return deaf.isEmpty()
-        ? new Sign(name, Sign.UP, age, "")
-        : new Sign(
+        ? new SignOfLife(name, SignOfLife.UP, age, "")
+        : new SignOfLife(
             name,
-            deaf.size() == ages.size() ? Sign.DOWN : Sign.UNHEARD,
+            deaf.size() == ages.size() ? SignOfLife.DOWN : SignOfLife.UNHEARD,
             age,
             "is not heard by " + Wording.list(deaf));
   }

@@ -3,7 +3,7 @@ package io.countersign.coordinator.internal.status;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.coordinator.internal.health.HealthBoard;
 import java.util.function.Supplier;
 
@@ -20,7 +20,7 @@ public final class SignWatch implements Extension {
         }
       };
 
-  private volatile Supplier<Signs> source = () -> Signs.NONE;
+  private volatile Supplier<SignsOfLife> source = () -> SignsOfLife.NONE;
 
   private SignWatch() {}
 
@@ -32,7 +32,7 @@ public final class SignWatch implements Extension {
     source = () -> views.signs(board);
   }
 
-  public Signs signs() {
+  public SignsOfLife signs() {
     return source.get();
   }
 }

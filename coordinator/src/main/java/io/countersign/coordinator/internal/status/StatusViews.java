@@ -1,7 +1,7 @@
 package io.countersign.coordinator.internal.status;
 
-import io.countersign.assessment.internal.Sign;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SignOfLife;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.coordinator.CoordinatorSetup;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
@@ -56,7 +56,7 @@ public final class StatusViews {
   }
 
   /** Returns what the probes have shown of the parties that a status leaves out. */
-  public Signs signs(HealthBoard board) {
+  public SignsOfLife signs(HealthBoard board) {
     return new NodeSigns(ring.snapshot(), board, monotonicClock.instant()).all();
   }
 
@@ -152,7 +152,7 @@ public final class StatusViews {
                 .findFirst());
     Optional<String> halted = health.whyHalted(agent.node());
     boolean person = ring.policy().kind(agent.name()) == AgentKind.PERSON;
-    Optional<Sign> kept = KeptCards.of(ring, health, agent);
+    Optional<SignOfLife> kept = KeptCards.of(ring, health, agent);
     String reason = "";
     String word;
     if (ring.revokes(agent)) {
@@ -160,8 +160,8 @@ public final class StatusViews {
     } else if (agent.notAfter() < clock.instant().getEpochSecond()) {
       word = "expired";
     } else if (person) {
-      word = kept.filter(sign -> !sign.is(Sign.UNKNOWN)).map(Sign::state).orElse("up");
-      reason = kept.map(Sign::detail).orElse("");
+      word = kept.filter(sign -> !sign.is(SignOfLife.UNKNOWN)).map(SignOfLife::state).orElse("up");
+      reason = kept.map(SignOfLife::detail).orElse("");
     } else if (halted.isPresent()) {
       word = "halted";
       reason = halted.get();

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.coordinator.MandateSamples;
-import io.countersign.coordinator.Releases;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.Rings;
+import io.countersign.coordinator.VerifiedSignatures;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.protocol.evidence.Dissent;
@@ -136,11 +136,12 @@ class MandatesTest {
         .containsExactly(liar);
     Octets signatures = use.stored.signature().orElseThrow();
     use.restart();
-    assertThat(Releases.verify(use.stored.resolved(), signatures, () -> null).octets())
+    assertThat(VerifiedSignatures.verify(use.stored.resolved(), signatures, () -> null).octets())
         .isEqualTo(signatures);
     List<Octets> each = signatures.split(signatures.length() / 3);
-    assertThatThrownBy(
-            () -> Releases.verify(use.stored.resolved(), Octets.join(each.reversed()), () -> null))
+    assertThatThrownBy(() ->
+            VerifiedSignatures.verify(
+                use.stored.resolved(), Octets.join(each.reversed()), () -> null))
         .isInstanceOf(IllegalStateException.class);
   }
 

@@ -3,11 +3,11 @@ package io.countersign.coordinator.internal.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.coordinator.JournalEvidence;
 import io.countersign.coordinator.Parties;
-import io.countersign.coordinator.ReleasedEvidence;
-import io.countersign.coordinator.Releases;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.Rings;
+import io.countersign.coordinator.VerifiedSignatures;
 import io.countersign.coordinator.internal.combine.CombineJob;
 import io.countersign.coordinator.internal.combine.CombineOutcome;
 import io.countersign.coordinator.internal.event.RequestEvent;
@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** One test for each line of the table in {@link RequestCore}; the number is in its name. */
 class RequestCoreTest {
   @SuppressWarnings("UnnecessaryLambda") // The name says more than a method reference would.
-  private static final Supplier<ReleasedEvidence> NO_EVIDENCE =
+  private static final Supplier<JournalEvidence> NO_EVIDENCE =
       () -> {
         throw new AssertionError("nobody asks for it here");
       };
@@ -1286,7 +1286,7 @@ class RequestCoreTest {
       byte[] altered = bench.stored.signature().orElseThrow().toByteArray();
       altered[altered.length - 1] ^= 1;
 
-      assertThatThrownBy(() -> Releases.verify(resolved, Octets.of(altered), NO_EVIDENCE))
+      assertThatThrownBy(() -> VerifiedSignatures.verify(resolved, Octets.of(altered), NO_EVIDENCE))
           .isInstanceOf(IllegalStateException.class);
     }
 
@@ -1378,7 +1378,7 @@ class RequestCoreTest {
   private static void assertVerifies(RequestBench bench) {
     ResolvedRequest resolved = bench.stored.resolved();
     assertThat(
-            Releases.verify(resolved, bench.stored.signature().orElseThrow(), NO_EVIDENCE)
+            VerifiedSignatures.verify(resolved, bench.stored.signature().orElseThrow(), NO_EVIDENCE)
                 .octets()
                 .length())
         .isEqualTo(256);

@@ -2,8 +2,8 @@ package io.countersign.coordinator.internal.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.assessment.internal.Sign;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SignOfLife;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.coordinator.CountsView;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.HealthBoard;
@@ -84,7 +84,9 @@ class AgesTest {
     DeviceToken token =
         new DeviceToken(DEVICE, "absent", "long name ".repeat(10), "0123456789abcdef");
     board.write(health(true, token.alarms()));
-    assertThat(Json.readIgnoringUnknown("api", Json.write(signs.all()), Signs.class).deviceTokens())
+    assertThat(
+            Json.readIgnoringUnknown("api", Json.write(signs.all()), SignsOfLife.class)
+                .deviceTokens())
         .containsExactly(token);
     board.write(health(false, token.alarms()));
     assertThat(signs.all().deviceTokens()).containsExactly(token.outdated());
@@ -96,17 +98,17 @@ class AgesTest {
   void aSourceIsUpOnlyWhileADeviceThatAnswersHearsIt() {
     HealthBoard board = new HealthBoard();
     NodeSigns signs = new NodeSigns(guarded(), board, Instant.EPOCH);
-    Sign unknown = Sign.unknown(SOURCE, "no device reports it");
+    SignOfLife unknown = SignOfLife.unknown(SOURCE, "no device reports it");
     board.write(health(true));
     assertThat(signs.all().signs()).contains(unknown);
 
     board.sourcesReported(
         DEVICE, new DeviceProtocol.Sources(List.of(new SourceSilence(SOURCE, 5000))));
-    assertThat(signs.all().signs()).contains(new Sign(SOURCE, Sign.UP, 5000, ""));
+    assertThat(signs.all().signs()).contains(new SignOfLife(SOURCE, SignOfLife.UP, 5000, ""));
     board.sourcesReported(
         DEVICE, new DeviceProtocol.Sources(List.of(new SourceSilence(SOURCE, 5001))));
     assertThat(signs.all().signs())
-        .contains(new Sign(SOURCE, Sign.DOWN, 5001, "is not heard by " + DEVICE));
+        .contains(new SignOfLife(SOURCE, SignOfLife.DOWN, 5001, "is not heard by " + DEVICE));
     board.write(health(false));
     assertThat(signs.all().signs()).contains(unknown);
   }

@@ -15,8 +15,8 @@ import io.countersign.client.ToBeSigned;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.CoordinatorCommand.Found;
 import io.countersign.coordinator.CoordinatorCommand.Reply;
-import io.countersign.coordinator.ReleasedSignature;
 import io.countersign.coordinator.RequestDirectory;
+import io.countersign.coordinator.VerifiedSignature;
 import io.countersign.coordinator.internal.ca.CaDatabase;
 import io.countersign.coordinator.internal.ca.CaEntry;
 import io.countersign.coordinator.internal.ca.CaService;
@@ -31,7 +31,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.x509.SignedDer;
 import io.countersign.protocol.log.LogRecord;
-import io.countersign.protocol.offline.Release;
+import io.countersign.protocol.offline.Handout;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.thresholdrsa.Threshold;
@@ -213,7 +213,7 @@ class CommitPointIT {
     }
     start();
 
-    assertThat(await(id).signature().map(ReleasedSignature::octets))
+    assertThat(await(id).signature().map(VerifiedSignature::octets))
         .isPresent()
         .isEqualTo(stored("crl"));
     stop();
@@ -294,7 +294,7 @@ class CommitPointIT {
       }
     }
     return lines.stream()
-        .filter(line -> line.contains(Release.KIND) && line.contains(id.hex()))
+        .filter(line -> line.contains(Handout.KIND) && line.contains(id.hex()))
         .map(line -> LogRecord.ofLine(line).text("signature"))
         .toList();
   }

@@ -1,8 +1,8 @@
 package io.countersign.deploy.client;
 
-import io.countersign.assessment.internal.Oversight;
+import io.countersign.assessment.internal.NotableRequests;
 import io.countersign.assessment.internal.PauseView;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.client.ClientException;
 import io.countersign.client.ca.internal.DeviceCrls;
 import io.countersign.client.ca.internal.acme.ValidatorReports;
@@ -334,13 +334,13 @@ public final class ApiClient {
   }
 
   /** Returns the evidence of the parties. The type is internal. */
-  public Signs signs() throws InterruptedException {
-    return read(get("/v1/signs", Duration.ZERO), Signs.class);
+  public SignsOfLife signs() throws InterruptedException {
+    return read(get("/v1/signs", Duration.ZERO), SignsOfLife.class);
   }
 
   /** Returns live grants and differing builds. The type is internal. */
-  public Oversight oversight() throws InterruptedException {
-    return read(get("/v1/oversight", Duration.ZERO), Oversight.class);
+  public NotableRequests oversight() throws InterruptedException {
+    return read(get("/v1/oversight", Duration.ZERO), NotableRequests.class);
   }
 
   /** Returns why old requests cannot be archived; empty if they can. */

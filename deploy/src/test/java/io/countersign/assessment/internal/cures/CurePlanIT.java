@@ -7,7 +7,7 @@ import io.countersign.admin.internal.changes.device.HolderSettings;
 import io.countersign.admin.internal.changes.device.Order;
 import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.FindingCause;
-import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.SignOfLife;
 import io.countersign.assessment.internal.Stage;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.TestReports;
@@ -112,7 +112,11 @@ class CurePlanIT {
             ring.parties().stream()
                 .map(Ring.Party::name)
                 .map(name ->
-                    new Sign(name, List.of(silent).contains(name) ? Sign.DOWN : Sign.UP, 0, ""))
+                    new SignOfLife(
+                        name,
+                        List.of(silent).contains(name) ? SignOfLife.DOWN : SignOfLife.UP,
+                        0,
+                        ""))
                 .toList());
   }
 
@@ -352,7 +356,8 @@ class CurePlanIT {
             ring.parties().stream()
                 .map(Ring.Party::name)
                 .map(name ->
-                    new Sign(name, name.equals("ams-pulse") ? Sign.UNHEARD : Sign.UP, 0, ""))
+                    new SignOfLife(
+                        name, name.equals("ams-pulse") ? SignOfLife.UNHEARD : SignOfLife.UP, 0, ""))
                 .toList());
 
     assertThat(commands(assess()))

@@ -6,7 +6,7 @@ import io.countersign.admin.internal.changes.device.HolderSettings;
 import io.countersign.admin.internal.changes.device.Order;
 import io.countersign.admin.internal.changes.party.Newcomer;
 import io.countersign.assessment.internal.Finding;
-import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.SignOfLife;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.TestReports;
 import io.countersign.assessment.internal.facts.PartyState;
@@ -51,9 +51,9 @@ class SiteCureIT {
   }
 
   private List<String> curesForASilentSite() {
-    List<Sign> silent =
+    List<SignOfLife> silent =
         Stream.of("fra-pulse", "fra-approvers")
-            .map(node -> new Sign(node, Sign.DOWN, -1, ""))
+            .map(node -> new SignOfLife(node, SignOfLife.DOWN, -1, ""))
             .toList();
     return Assessment.of(new TestReports(ring).state("down", "fra").signs(silent).facts())
         .findings()
@@ -112,7 +112,7 @@ class SiteCureIT {
     assertThat(Assessment.of(reports.facts()).parties())
         .filteredOn(party -> party.name().equals("fra-approvers"))
         .extracting(PartyState::state)
-        .containsExactly(Sign.UNASKED);
+        .containsExactly(SignOfLife.UNASKED);
     assertThat(Assessment.of(reports.facts()).findings())
         .extracting(Finding::cause)
         .contains("resharing-blocked")

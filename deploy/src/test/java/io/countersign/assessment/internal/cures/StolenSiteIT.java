@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.FindingCause;
-import io.countersign.assessment.internal.Sign;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SignOfLife;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.assessment.internal.SiteCommands;
 import io.countersign.assessment.internal.SiteRecords;
 import io.countersign.assessment.internal.Step;
@@ -51,7 +51,7 @@ class StolenSiteIT {
     return Assessment.of(
         new TestReports(ring)
             .from(FRA)
-            .signs(List.of(new Sign("par-coordinator", Sign.DOWN, -1, "")))
+            .signs(List.of(new SignOfLife("par-coordinator", SignOfLife.DOWN, -1, "")))
             .state("down", "par")
             .facts()
             .with(group(Member.SERVING, Member.READY)));
@@ -93,7 +93,7 @@ class StolenSiteIT {
   void noNewGroupIsAdvisedThatKeepsWhatTheThiefWrote() {
     Assessment found =
         Assessment.ofCoordinators(
-            TokensAndBackups.of(ring), Signs.NONE, group(Member.READY, Member.JOINING));
+            TokensAndBackups.of(ring), SignsOfLife.NONE, group(Member.READY, Member.JOINING));
 
     assertThat(found.plan())
         .filteredOn(step -> step.command().contains("regroup"))

@@ -6,8 +6,8 @@ import io.countersign.admin.internal.backup.Ticket;
 import io.countersign.admin.internal.backup.restoring.RestoreRecord;
 import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.FindingCause;
-import io.countersign.assessment.internal.Sign;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SignOfLife;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.assessment.internal.SiteCommands;
 import io.countersign.assessment.internal.SiteModel;
 import io.countersign.assessment.internal.SiteRecords;
@@ -54,11 +54,15 @@ class SiteLossIT {
 
   /** Returns the facts as the serving coordinator has them, which asks no standby itself. */
   private static Facts facts(Ring ring, CoordinatorReport report, String... downDevices) {
-    List<Sign> signs =
+    List<SignOfLife> signs =
         ring.parties().stream()
             .map(Ring.Party::name)
             .map(one ->
-                new Sign(one, List.of(AMS, PAR).contains(one) ? Sign.UNASKED : Sign.UP, 0, ""))
+                new SignOfLife(
+                    one,
+                    List.of(AMS, PAR).contains(one) ? SignOfLife.UNASKED : SignOfLife.UP,
+                    0,
+                    ""))
             .toList();
     return new TestReports(ring)
         .from(FRA)
@@ -192,7 +196,8 @@ class SiteLossIT {
   }
 
   private Assessment stopped(CoordinatorReport report) {
-    Signs reason = new Signs(List.of(new Sign(FRA, Sign.UP, 0, "stands by: it waits")));
+    SignsOfLife reason =
+        new SignsOfLife(List.of(new SignOfLife(FRA, SignOfLife.UP, 0, "stands by: it waits")));
     return Assessment.ofCoordinators(TokensAndBackups.of(three), reason, report);
   }
 

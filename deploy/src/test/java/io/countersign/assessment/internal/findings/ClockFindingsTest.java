@@ -2,7 +2,7 @@ package io.countersign.assessment.internal.findings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.assessment.internal.TestReports;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.internal.node.ClockOffset;
@@ -72,7 +72,8 @@ class ClockFindingsTest {
 
   @Test
   void theSignsAreReadAsWritten() {
-    Signs signs = Signs.NONE.with(new ClockOffset("amber", -600));
-    assertThat(Json.readIgnoringUnknown("api", Json.write(signs), Signs.class)).isEqualTo(signs);
+    SignsOfLife signs = SignsOfLife.NONE.with(new ClockOffset("amber", -600));
+    assertThat(Json.readIgnoringUnknown("api", Json.write(signs), SignsOfLife.class))
+        .isEqualTo(signs);
   }
 }

@@ -12,7 +12,7 @@ import io.countersign.admin.internal.setup.ceremony.Table;
 import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.FindingCause;
 import io.countersign.assessment.internal.LaptopRecords;
-import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.SignOfLife;
 import io.countersign.assessment.internal.SiteRecords;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.TestReports;
@@ -37,7 +37,9 @@ class LaptopRingIT {
         new TestReports(RING)
             .from("ada-laptop-coordinator")
             .signs(
-                coordinatorsDown.stream().map(name -> new Sign(name, Sign.DOWN, -1, "")).toList())
+                coordinatorsDown.stream()
+                    .map(name -> new SignOfLife(name, SignOfLife.DOWN, -1, ""))
+                    .toList())
             .state("down", devicesDown.toArray(String[]::new))
             .facts());
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.assessment.internal.BlockedRequest;
 import io.countersign.assessment.internal.Finding;
-import io.countersign.assessment.internal.Oversight;
+import io.countersign.assessment.internal.NotableRequests;
 import io.countersign.assessment.internal.TestReports;
 import io.countersign.assessment.internal.facts.Facts;
 import io.countersign.assessment.internal.facts.Margin;
@@ -44,9 +44,9 @@ class RequestFindingsTest {
 
   @Test
   void theAnswerIsReadAsWritten() {
-    Oversight oversight = blockedFor(5).oversight();
+    NotableRequests oversight = blockedFor(5).oversight();
 
-    assertThat(Json.readIgnoringUnknown("api", Json.write(oversight), Oversight.class))
+    assertThat(Json.readIgnoringUnknown("api", Json.write(oversight), NotableRequests.class))
         .isEqualTo(oversight);
   }
 }

@@ -1,7 +1,7 @@
 package io.countersign.coordinator.http.internal.routes;
 
-import io.countersign.assessment.internal.Sign;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SignOfLife;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import java.time.Duration;
@@ -53,27 +53,27 @@ final class Callers {
    * services report a state. The others are {@code UNASKED}, including standby coordinators,
    * because this coordinator does not probe whether they are running.
    */
-  Signs signs(Ring ring) {
-    List<Sign> used =
+  SignsOfLife signs(Ring ring) {
+    List<SignOfLife> used =
         Stream.concat(
                 calls.keySet().stream(),
                 ring.inForce(Role.COORDINATOR).stream().map(Ring.Party::name))
             .filter(name -> ring.party(name).filter(party -> party.role() == Role.AGENTS).isEmpty())
-            .map(name -> new Sign(name, Sign.UNASKED, age(name), ""))
+            .map(name -> new SignOfLife(name, SignOfLife.UNASKED, age(name), ""))
             .toList();
-    return new Signs(used)
+    return new SignsOfLife(used)
         .with(ring.inForce(Role.SERVICE).stream().map(party -> service(party.name())).toList());
   }
 
-  private Sign service(String name) {
+  private SignOfLife service(String name) {
     long age = age(name);
     if (millisSince(calls.getOrDefault(name, started)) > SILENCE.toMillis()) {
-      return new Sign(name, Sign.DOWN, age, "");
+      return new SignOfLife(name, SignOfLife.DOWN, age, "");
     }
     String state = states.getOrDefault(name, "");
     return state.isEmpty()
-        ? new Sign(name, Sign.UNKNOWN, age, "it has not said whether it is sealed")
-        : new Sign(name, state.equals("running") ? Sign.UP : state, age, "");
+        ? new SignOfLife(name, SignOfLife.UNKNOWN, age, "it has not said whether it is sealed")
+        : new SignOfLife(name, state.equals("running") ? SignOfLife.UP : state, age, "");
   }
 
   private long age(String name) {

@@ -1,7 +1,7 @@
 package io.countersign.coordinator.http.internal.routes;
 
 import io.countersign.coordinator.CoordinatorCommand;
-import io.countersign.coordinator.ReleasedSignature;
+import io.countersign.coordinator.VerifiedSignature;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.wire.RecordTaker;
 import io.countersign.web.internal.Reply;
@@ -33,7 +33,7 @@ final class EvidenceRoutes {
    */
   CompletionStage<Reply> show(
       Request request, CoordinatorCommand.Found found, MandateCalls mandates) {
-    ReleasedSignature signature = RequestLookup.signed(found);
+    VerifiedSignature signature = RequestLookup.signed(found);
     String needed = String.valueOf(signature.evidence().ringRecord() + 1);
     if (request.query().get("known").equals(Optional.of(needed))) {
       return CompletableFuture.completedFuture(response(signature.evidence().file()));
@@ -47,7 +47,7 @@ final class EvidenceRoutes {
     return Reply.ok(Reply.JSON, file.octets());
   }
 
-  private EvidenceFile withRecords(ReleasedSignature signature) {
+  private EvidenceFile withRecords(VerifiedSignature signature) {
     try {
       return signature.evidence().complete(records);
     } catch (IOException e) {

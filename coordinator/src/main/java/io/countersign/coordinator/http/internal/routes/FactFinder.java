@@ -1,9 +1,9 @@
 package io.countersign.coordinator.http.internal.routes;
 
 import akka.actor.typed.ActorRef;
-import io.countersign.assessment.internal.Oversight;
-import io.countersign.assessment.internal.Sign;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.NotableRequests;
+import io.countersign.assessment.internal.SignOfLife;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.assessment.internal.facts.AuthorityFacts;
 import io.countersign.assessment.internal.facts.CoordinatorReport;
 import io.countersign.assessment.internal.facts.DatabaseView;
@@ -28,7 +28,7 @@ import io.countersign.coordinator.internal.health.DatabaseWatch;
 import io.countersign.coordinator.internal.pause.PauseBoard;
 import io.countersign.coordinator.internal.replication.GroupWatch;
 import io.countersign.coordinator.internal.request.BlockedRequests;
-import io.countersign.coordinator.internal.request.OversightViews;
+import io.countersign.coordinator.internal.request.NotableRequestViews;
 import io.countersign.coordinator.internal.retention.ArchiveWatch;
 import io.countersign.coordinator.internal.retention.ArchivingView;
 import io.countersign.coordinator.internal.status.IssuerWatch;
@@ -96,7 +96,7 @@ final class FactFinder {
         List.of(),
         Optional.empty(),
         Map.of(),
-        Oversight.NONE,
+        NotableRequests.NONE,
         new ConcurrentSkipListSet<>());
   }
 
@@ -154,9 +154,9 @@ final class FactFinder {
       List<CustodyView.Order> orders,
       List<String> promised,
       List<TokenView> own,
-      Optional<Signs> signs,
+      Optional<SignsOfLife> signs,
       Map<String, String> builds,
-      Oversight oversight,
+      NotableRequests oversight,
       Set<String> unread) {
     return asker
         .ask((ActorRef<StatusView> to) -> new CoordinatorCommand.GetStatus(requester, to))
@@ -180,12 +180,12 @@ final class FactFinder {
                     own));
   }
 
-  CompletionStage<Oversight> oversight(String requester) {
+  CompletionStage<NotableRequests> oversight(String requester) {
     return requests().thenApply(all -> oversight(all, requester));
   }
 
-  private Oversight oversight(List<RequestView> requests, String requester) {
-    return OversightViews.of(requests, setup.ring(), requester)
+  private NotableRequests oversight(List<RequestView> requests, String requester) {
+    return NotableRequestViews.of(requests, setup.ring(), requester)
         .with(BlockedRequests.get(asker.system()).oldestOfEachKey());
   }
 
@@ -195,10 +195,10 @@ final class FactFinder {
         .thenApply(CoordinatorCommand.RequestList::requests);
   }
 
-  Signs signs() {
-    Signs probed = SignWatch.get(asker.system()).signs();
-    Signs known =
-        new Signs(
+  SignsOfLife signs() {
+    SignsOfLife probed = SignWatch.get(asker.system()).signs();
+    SignsOfLife known =
+        new SignsOfLife(
                 callers.signs(setup.ring()).signs(),
                 probed.deviceTokens(),
                 ApiPort.get(asker.system()).throttle().flood().stream().toList(),
@@ -206,7 +206,7 @@ final class FactFinder {
             .with(probed.signs());
     return Duration.ofSeconds(asker.system().uptime()).compareTo(RECONNECTING) < 0
             && !RingHosts.isLocal(setup.ring())
-        ? known.with(List.of(new Sign(setup.coordinator(), Sign.STARTING, 0, "")))
+        ? known.with(List.of(new SignOfLife(setup.coordinator(), SignOfLife.STARTING, 0, "")))
         : known;
   }
 

@@ -2,7 +2,7 @@ package io.countersign.coordinator.http.internal.routes;
 
 import io.countersign.coordinator.ArchivedRequest;
 import io.countersign.coordinator.CoordinatorCommand;
-import io.countersign.coordinator.ReleasedEvidence;
+import io.countersign.coordinator.JournalEvidence;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.http.HttpSetup;
 import io.countersign.coordinator.internal.event.MandateState;
@@ -223,7 +223,7 @@ record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Execu
   }
 
   private EvidenceFile evidence(RequestState stored, Octets id, Optional<Octets> list) {
-    ReleasedEvidence released =
+    JournalEvidence released =
         ArchivedRequest.signature(stored, id, setup.ring()).orElseThrow().evidence();
     try {
       EvidenceFile file = released.complete(setup.records());

@@ -2,8 +2,8 @@ package io.countersign.coordinator.http.internal.routes;
 
 import akka.actor.typed.ActorRef;
 import io.countersign.coordinator.CoordinatorCommand;
-import io.countersign.coordinator.ReleasedSignature;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.VerifiedSignature;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -41,7 +41,7 @@ record RequestLookup(Asker asker, ArchivedReplies archives) {
   /**
    * @throws Problem {@code not-signed}
    */
-  static ReleasedSignature signed(CoordinatorCommand.Found found) {
+  static VerifiedSignature signed(CoordinatorCommand.Found found) {
     return found
         .signature()
         .orElseThrow(

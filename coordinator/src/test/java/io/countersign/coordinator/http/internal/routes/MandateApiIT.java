@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.coordinator.MandateSamples;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.history.RequestHistory;
-import io.countersign.coordinator.internal.request.OversightViews;
+import io.countersign.coordinator.internal.request.NotableRequestViews;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.Json;
@@ -304,10 +304,10 @@ class MandateApiIT {
     TestRing made = RING.copy();
     TestPeople people = new TestPeople(made);
     people.upgrade(made.ring(), 6);
-    assertThat(OversightViews.of(views, made.ring(), TestRing.VISITOR).grants()).hasSize(1);
+    assertThat(NotableRequestViews.of(views, made.ring(), TestRing.VISITOR).grants()).hasSize(1);
 
     var limited = new AccessPolicy.Requester(TestRing.VISITOR, "", List.of(TestRing.MAIN));
     people.take(made.ring(), RingChange.of(made.ring()).policy(policy -> policy.with(limited)));
-    assertThat(OversightViews.of(views, made.ring(), TestRing.VISITOR).grants()).isEmpty();
+    assertThat(NotableRequestViews.of(views, made.ring(), TestRing.VISITOR).grants()).isEmpty();
   }
 }

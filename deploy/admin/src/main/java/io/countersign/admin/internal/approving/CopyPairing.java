@@ -4,7 +4,7 @@ import io.countersign.admin.internal.file.ReleasePaths;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.formats.KeyFacts;
-import io.countersign.client.internal.openpgp.ReleaseDates;
+import io.countersign.client.internal.openpgp.AptReleaseDates;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.subject.NamedFile;
@@ -258,7 +258,7 @@ final class CopyPairing {
       Compared compared =
           new Compared(
               copy,
-              ReleaseDates.asStated(
+              AptReleaseDates.asStated(
                   entry,
                   copy,
                   dated -> CopyComparison.of(entry, key, content, dated, texts::contains)));

@@ -5,7 +5,7 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.admin.internal.file.InputFile;
 import io.countersign.client.internal.formats.KeyFacts;
-import io.countersign.client.internal.openpgp.ReleaseDates;
+import io.countersign.client.internal.openpgp.AptReleaseDates;
 import io.countersign.deploy.client.Document;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
@@ -213,7 +213,7 @@ public final class DocumentCheck {
     KeyFacts key = keyOf(person, asked);
     Optional<Octets> signed = content;
     CopyComparison found =
-        ReleaseDates.asStated(
+        AptReleaseDates.asStated(
             asked, file, dated -> CopyComparison.of(asked, key, signed, dated, texts::contains));
     if (found.lacksOnlyText()) {
       throw unconfirmedText(document + ": " + found.detail());

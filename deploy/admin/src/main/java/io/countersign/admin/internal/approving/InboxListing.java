@@ -8,7 +8,7 @@ import io.countersign.assessment.internal.findings.PauseFindings;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.request.GrantUses;
-import io.countersign.coordinator.internal.request.OversightViews;
+import io.countersign.coordinator.internal.request.NotableRequestViews;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
@@ -174,7 +174,7 @@ public record InboxListing(
         failed,
         awaitsRehearsal(person),
         seats.delegations(),
-        OversightViews.grants(views),
+        NotableRequestViews.grants(views),
         releases,
         Feature.PAUSES.in(person.ring().formatVersion())
             ? PauseFindings.inForce(person.inbox().pauses())

@@ -8,7 +8,7 @@ import io.countersign.admin.internal.index.IndexFiles;
 import io.countersign.admin.internal.index.IndexKind;
 import io.countersign.admin.internal.index.IndexResult;
 import io.countersign.admin.internal.index.PublishedRepository;
-import io.countersign.client.internal.openpgp.ReleaseDates;
+import io.countersign.client.internal.openpgp.AptReleaseDates;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -161,7 +161,7 @@ public final class IndexFollower {
   public static boolean mustFollow(SigningRequest request, Path copy) throws IOException {
     return RequestKind.of(request).signsFiles()
         && (IndexCheck.isIndex(withSlashes(copy), copy)
-            || !ReleaseDates.asStated(request, copy, copy::equals));
+            || !AptReleaseDates.asStated(request, copy, copy::equals));
   }
 
   /** Returns the {@code Date} of an index that has been followed, if it is apt's. */
@@ -201,7 +201,7 @@ public final class IndexFollower {
     }
     try {
       return Optional.of(
-          follow(key, top, copy, ReleaseDates.asStated(request, copy, IndexCheck::read)));
+          follow(key, top, copy, AptReleaseDates.asStated(request, copy, IndexCheck::read)));
     } catch (IndexException e) {
       var refusal = new AdminException(Reason.INTEGRITY, e.getMessage() + "\nNothing is signed");
       refusal.initCause(e);

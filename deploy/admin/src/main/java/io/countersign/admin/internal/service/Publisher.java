@@ -14,7 +14,7 @@ import io.countersign.protocol.internal.licence.Licences;
 import io.countersign.protocol.internal.licence.Statement;
 import io.countersign.protocol.internal.licence.Trust;
 import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.service.internal.admin.ReleaseActs;
+import io.countersign.service.internal.admin.PublisherActs;
 import io.countersign.service.internal.link.Catalogue;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -58,14 +58,14 @@ public final class Publisher {
         throw Names.mistake("name a BUNDLE, a statement with --latest, or both");
       }
       Statement statement = Statement.unverified(latest);
-      return offer(service, new ReleaseActs.Release(statement.product(), "", latest), "");
+      return offer(service, new PublisherActs.Release(statement.product(), "", latest), "");
     }
     Path folder = mirror == null ? ownMirror(service) : mirror;
     try (Bundle bundle = Bundle.open(bundleFile)) {
       if (!(Statement.unverified(bundle.licence()) instanceof Licence licence)) {
         throw Names.mistake(bundleFile + " holds no licence: make it with 'countersign release'");
       }
-      var release = new ReleaseActs.Release(licence.product(), bundle.licence(), latest);
+      var release = new PublisherActs.Release(licence.product(), bundle.licence(), latest);
       Catalogue.Encrypted form = service.post("prepare", release, Catalogue.Encrypted.class);
       if (!Delivery.FILE.matcher(form.file()).matches()) {
         throw new AdminException(Reason.REMOTE, "the service names no valid file: update it");
@@ -92,7 +92,7 @@ public final class Publisher {
         .resolve("mirror");
   }
 
-  private static Published offer(OperatorClient service, ReleaseActs.Release release, String file)
+  private static Published offer(OperatorClient service, PublisherActs.Release release, String file)
       throws InterruptedException {
     service.post("publish", release, Map.class);
     Statement what = Statement.unverified(file.isEmpty() ? release.latest() : release.licence());
@@ -103,7 +103,7 @@ public final class Publisher {
   public static void addLinkKeys(OperatorClient service, Path file)
       throws IOException, InterruptedException {
     List<Trust.Issuer> issuers = Trust.read(file).issuers();
-    var link = service.post("link-keys", Map.of(), ReleaseActs.PublicKeys.class);
+    var link = service.post("link-keys", Map.of(), PublisherActs.PublicKeys.class);
     try (StagedFile staged = StagedFile.beside(file)) {
       Files.writeString(staged.path(), new Trust(issuers, link.keys()).encode());
       staged.replace();
@@ -111,17 +111,17 @@ public final class Publisher {
   }
 
   /** Returns a package's key and licence, encrypted to the terminal with that PEM certificate. */
-  public static ReleaseActs.Sealed deliver(OperatorClient service, String product, Path to)
+  public static PublisherActs.Sealed deliver(OperatorClient service, String product, Path to)
       throws IOException, InterruptedException {
     return service.post(
-        "deliver", new ReleaseActs.Recipient(product, chain(to)), ReleaseActs.Sealed.class);
+        "deliver", new PublisherActs.Recipient(product, chain(to)), PublisherActs.Sealed.class);
   }
 
   /** Returns one delivery for all terminals. */
-  public static ReleaseActs.Sealed broadcast(OperatorClient service, String product)
+  public static PublisherActs.Sealed broadcast(OperatorClient service, String product)
       throws InterruptedException {
     return service.post(
-        "deliver", new ReleaseActs.Recipient(product, List.of()), ReleaseActs.Sealed.class);
+        "deliver", new PublisherActs.Recipient(product, List.of()), PublisherActs.Sealed.class);
   }
 
   private static List<Octets> chain(Path to) throws IOException {

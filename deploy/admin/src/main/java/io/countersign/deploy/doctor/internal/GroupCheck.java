@@ -3,7 +3,7 @@ package io.countersign.deploy.doctor.internal;
 import io.countersign.admin.internal.hosts.ring.LastKnownTokensAndBackups;
 import io.countersign.admin.internal.hosts.survey.CoordinatorSurvey;
 import io.countersign.assessment.internal.Finding;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.assessment.internal.facts.CoordinatorReport;
 import io.countersign.assessment.internal.facts.TokensAndBackups;
 import io.countersign.assessment.internal.findings.Assessment;
@@ -68,7 +68,8 @@ final class GroupCheck {
     TokensAndBackups tokensAndBackups = new LastKnownTokensAndBackups(folder, ring).offline();
     return report
         .filter(CoordinatorReport::isGroup)
-        .map(group -> Assessment.ofCoordinators(tokensAndBackups, Signs.NONE, group).findings())
+        .map(group ->
+            Assessment.ofCoordinators(tokensAndBackups, SignsOfLife.NONE, group).findings())
         .orElse(List.of());
   }
 }

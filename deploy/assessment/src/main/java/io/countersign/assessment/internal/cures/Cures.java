@@ -1,6 +1,6 @@
 package io.countersign.assessment.internal.cures;
 
-import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.SignOfLife;
 import io.countersign.assessment.internal.Stage;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.facts.PartyState;
@@ -166,7 +166,8 @@ public final class Cures {
       TokensAndBackups tokensAndBackups, String node, List<PartyState> parties) {
     return !tokensAndBackups.ring().keysOf(node).isEmpty()
         && !tokensAndBackups.hasConfirmedBackup(node)
-        && parties.stream().anyMatch(party -> party.name().equals(node) && party.is(Sign.DOWN));
+        && parties.stream()
+            .anyMatch(party -> party.name().equals(node) && party.is(SignOfLife.DOWN));
   }
 
   /** Returns true for one of several coordinators. */
@@ -190,9 +191,11 @@ public final class Cures {
     }
     List<String> host = RingHosts.neighbours(tokensAndBackups.ring(), node);
     return parties.stream()
-        .filter(
-            party -> host.contains(party.name()) && !party.is(Sign.DOWN) && !party.is(Sign.UNASKED))
-        .anyMatch(party -> !party.is(Sign.UNKNOWN) || !tokensAndBackups.renews(node));
+        .filter(party ->
+            host.contains(party.name())
+                && !party.is(SignOfLife.DOWN)
+                && !party.is(SignOfLife.UNASKED))
+        .anyMatch(party -> !party.is(SignOfLife.UNKNOWN) || !tokensAndBackups.renews(node));
   }
 
   /** Returns the test for the nodes that are not known to run. */
@@ -200,7 +203,7 @@ public final class Cures {
       TokensAndBackups tokensAndBackups, List<PartyState> parties) {
     Set<String> notKnownToRun =
         parties.stream()
-            .filter(party -> party.is(Sign.DOWN) || party.is(Sign.UNKNOWN))
+            .filter(party -> party.is(SignOfLife.DOWN) || party.is(SignOfLife.UNKNOWN))
             .map(PartyState::name)
             .filter(node -> !isLostAlone(tokensAndBackups, node, parties))
             .collect(Collectors.toSet());
@@ -240,7 +243,7 @@ public final class Cures {
       TokensAndBackups tokensAndBackups, String node, List<PartyState> parties) {
     return !tokensAndBackups.devicesWithFailedToken().isEmpty()
         && parties.stream()
-            .filter(party -> party.is(Sign.DOWN))
+            .filter(party -> party.is(SignOfLife.DOWN))
             .flatMap(party -> RingSites.source(tokensAndBackups.ring(), party.name()).stream())
             .anyMatch(node::equals);
   }

@@ -1,6 +1,6 @@
 package io.countersign.assessment.internal.facts;
 
-import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.SignOfLife;
 import io.countersign.assessment.internal.facts.CoordinatorReport.Member;
 import io.countersign.protocol.evidence.Role;
 import java.util.Collection;
@@ -16,7 +16,8 @@ public record CoordinatorMargin(List<PartyState> parties, CoordinatorReport repo
   /** Returns the coordinators that could serve, as far as is known. */
   public List<String> able() {
     return coordinators()
-        .filter(party -> Stream.of(Sign.DOWN, Sign.HALTED, Sign.UNHEARD).noneMatch(party::is))
+        .filter(party ->
+            Stream.of(SignOfLife.DOWN, SignOfLife.HALTED, SignOfLife.UNHEARD).noneMatch(party::is))
         .map(PartyState::name)
         .filter(name -> report.member(name).map(Member::couldServe).orElse(true))
         .toList();

@@ -1,7 +1,7 @@
 package io.countersign.assessment.internal.facts;
 
-import io.countersign.assessment.internal.Sign;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SignOfLife;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.assessment.internal.Wording;
 import io.countersign.protocol.evidence.internal.form.MayLack;
 import java.util.List;
@@ -140,7 +140,7 @@ public record CoordinatorReport(
    * Returns the states that a caller has observed, with those of the coordinators corrected by this
    * report.
    */
-  public Signs addTo(Signs callersView) {
+  public SignsOfLife addTo(SignsOfLife callersView) {
     return callersView.with(
         members.stream().map(one -> sign(one, callersView.of(one.name()))).toList());
   }
@@ -149,22 +149,24 @@ public record CoordinatorReport(
    * Merges two views of a coordinator. If only the caller or only the reporter reaches it, it runs
    * but is unheard.
    */
-  private Sign sign(Member member, Optional<Sign> callersView) {
+  private SignOfLife sign(Member member, Optional<SignOfLife> callersView) {
     String name = member.name();
-    String seenByCaller = callersView.map(Sign::state).orElse(Sign.UNASKED);
+    String seenByCaller = callersView.map(SignOfLife::state).orElse(SignOfLife.UNASKED);
     if (member.is(Member.SILENT)) {
       String text = "does not answer " + reporter + Wording.aside(member.detail());
-      return seenByCaller.equals(Sign.UP)
-          ? new Sign(name, Sign.UNHEARD, 0, "runs, but " + text)
-          : new Sign(name, Sign.DOWN, -1, text);
+      return seenByCaller.equals(SignOfLife.UP)
+          ? new SignOfLife(name, SignOfLife.UNHEARD, 0, "runs, but " + text)
+          : new SignOfLife(name, SignOfLife.DOWN, -1, text);
     }
     return switch (seenByCaller) {
-      case Sign.DOWN -> new Sign(name, Sign.UNHEARD, 0, "runs, but does not answer this machine");
-      case Sign.UNASKED -> new Sign(name, Sign.UP, 0, member.votes() ? "" : NO_VOTE);
+      case SignOfLife.DOWN ->
+          new SignOfLife(name, SignOfLife.UNHEARD, 0, "runs, but does not answer this machine");
+      case SignOfLife.UNASKED ->
+          new SignOfLife(name, SignOfLife.UP, 0, member.votes() ? "" : NO_VOTE);
       default ->
           member.votes() || member.is(Member.OTHER_STORE)
               ? callersView.orElseThrow()
-              : new Sign(name, Sign.UP, 0, NO_VOTE);
+              : new SignOfLife(name, SignOfLife.UP, 0, NO_VOTE);
     };
   }
 }

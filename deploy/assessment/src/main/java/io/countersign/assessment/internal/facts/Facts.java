@@ -1,8 +1,8 @@
 package io.countersign.assessment.internal.facts;
 
-import io.countersign.assessment.internal.Oversight;
+import io.countersign.assessment.internal.NotableRequests;
 import io.countersign.assessment.internal.PauseView;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
@@ -88,7 +88,7 @@ public record Facts(
 
   /** Returns the devices' PKCS#11 tokens of which the coordinator has heard since it started. */
   public List<DeviceToken> deviceTokens() {
-    return reports.flatMap(Reports::signs).orElse(Signs.NONE).deviceTokens();
+    return reports.flatMap(Reports::signs).orElse(SignsOfLife.NONE).deviceTokens();
   }
 
   /** Returns the state of each backup and standby in the record, as their receipts confirm it. */
@@ -116,10 +116,10 @@ public record Facts(
       List<CustodyView.Order> orders,
       List<String> promised,
       String archiving,
-      Optional<Signs> signs,
+      Optional<SignsOfLife> signs,
       List<String> unread,
       Map<String, String> builds,
-      Oversight oversight) {
+      NotableRequests oversight) {
     public Reports(
         StatusView status, LocksView locks, List<CustodyView.Order> orders, List<String> promised) {
       this(
@@ -131,7 +131,7 @@ public record Facts(
           Optional.empty(),
           List.of(),
           Map.of(),
-          Oversight.NONE);
+          NotableRequests.NONE);
     }
   }
 }

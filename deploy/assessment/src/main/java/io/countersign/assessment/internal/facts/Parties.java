@@ -1,7 +1,7 @@
 package io.countersign.assessment.internal.facts;
 
-import io.countersign.assessment.internal.Sign;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SignOfLife;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.coordinator.StatusView;
 import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.Ring;
@@ -22,10 +22,10 @@ import java.util.stream.Stream;
 public final class Parties {
   private final Ring ring;
   private final Optional<StatusView> status;
-  private final Signs signs;
+  private final SignsOfLife signs;
   private final Map<String, String> sitesByHost = new HashMap<>();
 
-  public Parties(Ring ring, Optional<StatusView> status, Signs signs) {
+  public Parties(Ring ring, Optional<StatusView> status, SignsOfLife signs) {
     this.ring = ring;
     this.status = status;
     this.signs = signs;
@@ -46,9 +46,9 @@ public final class Parties {
     return all;
   }
 
-  private Sign sign(Ring.Party party) {
+  private SignOfLife sign(Ring.Party party) {
     String name = party.name();
-    Optional<Sign> found =
+    Optional<SignOfLife> found =
         switch (party.role()) {
           case DEVICE -> device(name);
           case COORDINATOR -> serving(name).or(() -> signs.of(name));
@@ -65,52 +65,54 @@ public final class Parties {
    * Counts a source as down if its site's device is down and any device misses it. A device that
    * has just started misses nobody yet.
    */
-  private Sign withItsSite(Sign source) {
+  private SignOfLife withItsSite(SignOfLife source) {
     boolean siteIsSilent =
-        source.is(Sign.UNHEARD)
+        source.is(SignOfLife.UNHEARD)
             && RingSites.names(ring).stream()
                 .filter(
                     site -> RingSites.source(ring, site).filter(source.name()::equals).isPresent())
                 .flatMap(site -> device(site).stream())
-                .anyMatch(device -> device.is(Sign.DOWN));
+                .anyMatch(device -> device.is(SignOfLife.DOWN));
     return siteIsSilent
-        ? new Sign(source.name(), Sign.DOWN, source.millis(), source.detail())
+        ? new SignOfLife(source.name(), SignOfLife.DOWN, source.millis(), source.detail())
         : source;
   }
 
-  private Optional<Sign> approversNode(String name) {
+  private Optional<SignOfLife> approversNode(String name) {
     return RingSites.isUnused(ring, name)
-            && signs.of(name).filter(one -> !one.is(Sign.DOWN)).isEmpty()
-        ? Optional.of(new Sign(name, Sign.UNASKED, age(name), "it is unused, and need not run"))
+            && signs.of(name).filter(one -> !one.is(SignOfLife.DOWN)).isEmpty()
+        ? Optional.of(
+            new SignOfLife(name, SignOfLife.UNASKED, age(name), "it is unused, and need not run"))
         : signs.of(name).or(() -> byItsMachines(name));
   }
 
-  private Sign unreported(String name) {
-    return Sign.unknown(
+  private SignOfLife unreported(String name) {
+    return SignOfLife.unknown(
         name, status.isEmpty() ? "no coordinator answers" : "the coordinator does not report it");
   }
 
-  private Sign unasked(String name) {
-    return new Sign(name, Sign.UNASKED, age(name), "");
+  private SignOfLife unasked(String name) {
+    return new SignOfLife(name, SignOfLife.UNASKED, age(name), "");
   }
 
   private long age(String name) {
-    return signs.of(name).map(Sign::millis).orElse(-1L);
+    return signs.of(name).map(SignOfLife::millis).orElse(-1L);
   }
 
-  private Optional<Sign> serving(String name) {
+  private Optional<SignOfLife> serving(String name) {
     return status
         .filter(one -> one.coordinator().equals(name))
-        .map(
-            one -> new Sign(name, one.halted().isEmpty() ? Sign.UP : Sign.HALTED, 0, one.halted()));
+        .map(one ->
+            new SignOfLife(
+                name, one.halted().isEmpty() ? SignOfLife.UP : SignOfLife.HALTED, 0, one.halted()));
   }
 
-  private Optional<Sign> device(String name) {
+  private Optional<SignOfLife> device(String name) {
     return status.stream()
         .flatMap(one -> one.devices().stream())
         .filter(one -> one.name().equals(name))
         .findFirst()
-        .map(one -> new Sign(name, deviceState(one), one.lastAnswerMillis(), one.reason()));
+        .map(one -> new SignOfLife(name, deviceState(one), one.lastAnswerMillis(), one.reason()));
   }
 
   /**
@@ -120,17 +122,17 @@ public final class Parties {
   private static String deviceState(StatusView.DeviceView device) {
     return Stream.of(DeviceCondition.values())
         .map(DeviceCondition::label)
-        .filter(label -> List.of(Sign.UP, "no-shares").contains(device.state()))
+        .filter(label -> List.of(SignOfLife.UP, "no-shares").contains(device.state()))
         .filter(label -> device.alarms().stream().anyMatch(alarm -> alarm.event().equals(label)))
         .findFirst()
         .orElse(device.state());
   }
 
-  private Optional<Sign> byItsDevice(String server) {
+  private Optional<SignOfLife> byItsDevice(String server) {
     return device(
             server.substring(0, Math.max(0, server.length() - Ring.MESSAGE_SERVER_SUFFIX.length())))
-        .filter(device -> !device.is(Sign.DOWN))
-        .map(device -> new Sign(server, Sign.UP, device.millis(), ""));
+        .filter(device -> !device.is(SignOfLife.DOWN))
+        .map(device -> new SignOfLife(server, SignOfLife.UP, device.millis(), ""));
   }
 
   private Stream<StatusView.AgentView> approvers() {
@@ -139,24 +141,27 @@ public final class Parties {
         .filter(one -> !one.state().equals("revoked"));
   }
 
-  private Optional<Sign> byItsMachines(String node) {
+  private Optional<SignOfLife> byItsMachines(String node) {
     return approvers()
         .filter(one -> one.node().equals(node) && !one.state().equals("expired"))
         .findFirst()
         .map(one ->
-            new Sign(
-                node, one.state().equals(Sign.LOCKED) ? Sign.UP : one.state(), -1, one.reason()));
+            new SignOfLife(
+                node,
+                one.state().equals(SignOfLife.LOCKED) ? SignOfLife.UP : one.state(),
+                -1,
+                one.reason()));
   }
 
   private PartyState card(String name) {
     Delegations delegations = ring.policy().delegations();
     String node = ring.agent(name).orElseThrow().node();
-    Sign reported =
+    SignOfLife reported =
         approvers()
             .filter(one -> one.name().equals(name))
             .findFirst()
-            .map(
-                one -> new Sign(name, one.state(), age(node.isEmpty() ? name : node), one.reason()))
+            .map(one ->
+                new SignOfLife(name, one.state(), age(node.isEmpty() ? name : node), one.reason()))
             .orElseGet(() -> unreported(name));
     if (!node.isEmpty()) {
       return state(PartyState.MACHINE, List.of(node), reported);
@@ -172,7 +177,7 @@ public final class Parties {
         expired ? reported : signs.of(name).orElseGet(() -> unreported(name)));
   }
 
-  private PartyState state(String role, List<String> nodes, Sign sign) {
+  private PartyState state(String role, List<String> nodes, SignOfLife sign) {
     String host = host(nodes.isEmpty() ? sign.name() : nodes.get(0));
     return new PartyState(
         sign.name(),

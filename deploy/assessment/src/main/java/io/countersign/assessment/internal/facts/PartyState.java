@@ -1,6 +1,6 @@
 package io.countersign.assessment.internal.facts;
 
-import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.SignOfLife;
 import io.countersign.protocol.evidence.Role;
 import java.util.List;
 
@@ -12,7 +12,7 @@ import java.util.List;
  * @param site the site whose host it is on, or empty
  * @param host that of its address, or of the first node that keeps its card; or empty
  * @param nodes the nodes that keep its card
- * @param state that of a {@link Sign}, or of a device or approver in the status
+ * @param state that of a {@link SignOfLife}, or of a device or approver in the status
  * @param evidenceMillis the age of the evidence; -1 if there is none
  */
 public record PartyState(

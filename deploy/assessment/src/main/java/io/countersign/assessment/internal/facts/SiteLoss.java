@@ -1,6 +1,6 @@
 package io.countersign.assessment.internal.facts;
 
-import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.SignOfLife;
 import io.countersign.assessment.internal.Wording;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.record.RingSites;
@@ -73,7 +73,7 @@ public record SiteLoss(String site, String outcome, String reason) {
       Ring ring, String device, Set<String> lost, List<PartyState> parties) {
     List<String> remaining =
         parties.stream()
-            .filter(party -> !party.is(Sign.DOWN) && !lost.contains(party.name()))
+            .filter(party -> !party.is(SignOfLife.DOWN) && !lost.contains(party.name()))
             .map(PartyState::name)
             .toList();
     return ring.guard(device)

@@ -3,7 +3,7 @@ package io.countersign.assessment.internal.findings;
 import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.Finding.State;
 import io.countersign.assessment.internal.FindingCause;
-import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.SignOfLife;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.Wording;
 import io.countersign.assessment.internal.cures.ApproverCure;
@@ -44,7 +44,7 @@ public final class ApproverFindings {
 
   private Optional<Finding> node(PartyState node, List<PartyState> parties) {
     String name = node.name();
-    boolean away = node.is(Sign.DOWN) || node.is(Sign.HALTED);
+    boolean away = node.is(SignOfLife.DOWN) || node.is(SignOfLife.HALTED);
     List<StatusView.AgentView> agents =
         shares.status().agents().stream()
             .filter(agent -> FAILING.contains(agent.state()))
@@ -61,16 +61,16 @@ public final class ApproverFindings {
         Wording.list(agents.stream().map(StatusView.AgentView::name).distinct().toList());
     FindingCause cause =
         switch (state) {
-          case Sign.DOWN -> FindingCause.APPROVERS_DOWN;
-          case Sign.HALTED -> FindingCause.APPROVERS_HALTED;
+          case SignOfLife.DOWN -> FindingCause.APPROVERS_DOWN;
+          case SignOfLife.HALTED -> FindingCause.APPROVERS_HALTED;
           default -> FindingCause.APPROVERS_LOCKED;
         };
     String text =
         switch (state) {
-          case Sign.DOWN ->
+          case SignOfLife.DOWN ->
               "does not answer"
                   + (names.isEmpty() ? "" : ", so %s cannot approve".formatted(names));
-          case Sign.HALTED -> "is halted: " + node.detail();
+          case SignOfLife.HALTED -> "is halted: " + node.detail();
           default -> "cannot open the cards of " + names;
         };
     return Optional.of(
@@ -79,7 +79,7 @@ public final class ApproverFindings {
             "approvers' node " + name,
             away || shares.stopsAny(keys) ? State.NEEDS_STEP : State.ADVICE,
             text + shares.effect(keys),
-            state.equals(Sign.DOWN)
+            state.equals(SignOfLife.DOWN)
                 ? Cures.revive(shares.tokensAndBackups(), name, parties)
                 : List.of(Cures.at(ring, name, Step.run("doctor")))));
   }

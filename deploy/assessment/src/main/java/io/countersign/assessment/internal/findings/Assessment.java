@@ -2,8 +2,8 @@ package io.countersign.assessment.internal.findings;
 
 import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.FindingCause;
-import io.countersign.assessment.internal.Sign;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SignOfLife;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.cures.CurePlan;
 import io.countersign.assessment.internal.cures.Cures;
@@ -65,10 +65,11 @@ public record Assessment(
         facts.reports().filter(reports -> reports.status().record() == ring.sequence());
     Optional<Shares> shares =
         current.map(one -> new Shares(tokensAndBackups, one.status(), one.locks()));
-    Optional<Signs> signs =
+    Optional<SignsOfLife> signs =
         facts.reports().flatMap(Facts.Reports::signs).map(facts.coordinators()::addTo);
     List<PartyState> parties =
-        new Parties(ring, facts.reports().map(Facts.Reports::status), signs.orElse(Signs.NONE))
+        new Parties(
+                ring, facts.reports().map(Facts.Reports::status), signs.orElse(SignsOfLife.NONE))
             .all();
     List<Finding> findings = new ArrayList<>(RecordFindings.of(facts));
     TooOldFindings.of(facts).ifPresent(findings::add);
@@ -126,7 +127,7 @@ public record Assessment(
     RefreshFindings.of(ring, facts.now()).ifPresent(findings::add);
     shares.flatMap(RefreshFindings::exposed).ifPresent(findings::add);
     UpgradeFindings.of(ring).ifPresent(findings::add);
-    findings.addAll(ExpiryFindings.ofConsoles(ring, signs.orElse(Signs.NONE), facts.now()));
+    findings.addAll(ExpiryFindings.ofConsoles(ring, signs.orElse(SignsOfLife.NONE), facts.now()));
     findings.addAll(ExpiryFindings.ofTokens(facts.tokens(), facts.now()));
     Optional<RequesterFindings> requesters =
         shares.map(known -> new RequesterFindings(known, facts.pauses()));
@@ -146,10 +147,10 @@ public record Assessment(
    * backups.
    */
   public static Assessment unanswered(TokensAndBackups tokensAndBackups) {
-    Signs silent =
-        new Signs(
+    SignsOfLife silent =
+        new SignsOfLife(
             tokensAndBackups.ring().inForce(Role.COORDINATOR).stream()
-                .map(one -> new Sign(one.name(), Sign.DOWN, -1, ""))
+                .map(one -> new SignOfLife(one.name(), SignOfLife.DOWN, -1, ""))
                 .toList());
     return ofCoordinators(tokensAndBackups, silent, CoordinatorReport.NONE);
   }
@@ -160,12 +161,12 @@ public record Assessment(
    * @param signs which of them answer the caller
    */
   public static Assessment ofCoordinators(
-      TokensAndBackups tokensAndBackups, Signs signs, CoordinatorReport report) {
+      TokensAndBackups tokensAndBackups, SignsOfLife signs, CoordinatorReport report) {
     Ring ring = tokensAndBackups.ring();
     List<PartyState> parties = new Parties(ring, Optional.empty(), report.addTo(signs)).all();
     boolean served =
         !report.names(one -> one.is(CoordinatorReport.Member.SERVING)).isEmpty()
-            || signs.signs().stream().anyMatch(one -> one.detail().equals(Sign.SERVES));
+            || signs.signs().stream().anyMatch(one -> one.detail().equals(SignOfLife.SERVES));
     CoordinatorFindings group = new CoordinatorFindings(tokensAndBackups, report, parties);
     List<Finding> findings = new ArrayList<>(served ? group.whileServing() : group.whileStopped());
     boolean mayRegroup =

@@ -2,7 +2,7 @@ package io.countersign.assessment.internal.findings;
 
 import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.FindingCause;
-import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.SignOfLife;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.cures.Cures;
 import io.countersign.assessment.internal.facts.RingHosts;
@@ -31,7 +31,7 @@ public record BuildFindings(
     Ring ring = shares.ring();
     List<String> armed =
         shares.status().devices().stream()
-            .filter(one -> one.state().equals(Sign.UP) && !one.keys().isEmpty())
+            .filter(one -> one.state().equals(SignOfLife.UP) && !one.keys().isEmpty())
             .map(StatusView.DeviceView::name)
             .filter(one -> !build(one).isEmpty())
             .toList();
@@ -42,7 +42,7 @@ public record BuildFindings(
       String name = device.name();
       boolean differs =
           ring.guard(name).isPresent()
-              && !device.state().equals(Sign.DOWN)
+              && !device.state().equals(SignOfLife.DOWN)
               && !build(name).isEmpty()
               && armed.stream().map(this::build).noneMatch(build(name)::equals);
       if (differs && findings.removeIf(one -> isSymptom(one, device))) {

@@ -3,7 +3,7 @@ package io.countersign.assessment.internal.findings;
 import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.Finding.State;
 import io.countersign.assessment.internal.FindingCause;
-import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.SignOfLife;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.Wording;
 import io.countersign.assessment.internal.cures.Cures;
@@ -32,11 +32,12 @@ public final class CardFindings {
 
   public List<Finding> find() {
     return shares.status().agents().stream()
-        .filter(
-            card -> card.node().isEmpty() && List.of(Sign.LOST, Sign.LOCKED).contains(card.state()))
+        .filter(card ->
+            card.node().isEmpty()
+                && List.of(SignOfLife.LOST, SignOfLife.LOCKED).contains(card.state()))
         .map(card -> Map.entry(card.name(), card.state()))
         .distinct()
-        .map(card -> of(card.getKey(), card.getValue().equals(Sign.LOST)))
+        .map(card -> of(card.getKey(), card.getValue().equals(SignOfLife.LOST)))
         .toList();
   }
 
@@ -88,7 +89,7 @@ public final class CardFindings {
     }
     Step consent = Cures.run("card unlock", words);
     return shares.status().agents().stream()
-        .filter(card -> card.name().equals(name) && card.state().equals(Sign.LOCKED))
+        .filter(card -> card.name().equals(name) && card.state().equals(SignOfLife.LOCKED))
         .map(this::quorumBeside)
         .filter(people -> !people.isEmpty())
         .findFirst()
@@ -106,7 +107,7 @@ public final class CardFindings {
     List<String> people =
         shares.status().agents().stream()
             .filter(one -> one.device().equals(device))
-            .filter(one -> one.node().isEmpty() && one.state().equals(Sign.UP))
+            .filter(one -> one.node().isEmpty() && one.state().equals(SignOfLife.UP))
             .map(StatusView.AgentView::name)
             .filter(one -> delegations.role(one).isEmpty() && delegations.servedBy(one).isEmpty())
             .limit(need)

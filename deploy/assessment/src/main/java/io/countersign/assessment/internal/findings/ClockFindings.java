@@ -2,7 +2,7 @@ package io.countersign.assessment.internal.findings;
 
 import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.FindingCause;
-import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.SignOfLife;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.Wording;
 import io.countersign.coordinator.StatusView;
@@ -95,7 +95,7 @@ public final class ClockFindings {
   /** Returns the devices that accept the coordinator's time. */
   private List<String> devicesInStep() {
     return status.devices().stream()
-        .filter(device -> !List.of(Sign.DOWN, "revoked").contains(device.state()))
+        .filter(device -> !List.of(SignOfLife.DOWN, "revoked").contains(device.state()))
         .map(StatusView.DeviceView::name)
         .toList();
   }

@@ -3,7 +3,7 @@ package io.countersign.assessment.internal.findings;
 import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.Finding.State;
 import io.countersign.assessment.internal.FindingCause;
-import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.SignOfLife;
 import io.countersign.assessment.internal.Stage;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.Wording;
@@ -236,10 +236,10 @@ public record CoordinatorFindings(
   }
 
   private String answerOf(PartyState party) {
-    if (party.is(Sign.DOWN)) {
+    if (party.is(SignOfLife.DOWN)) {
       return "does not answer";
     }
-    if (party.is(Sign.UNKNOWN)) {
+    if (party.is(SignOfLife.UNKNOWN)) {
       return "was not asked";
     }
     boolean lacksVote =
@@ -254,7 +254,7 @@ public record CoordinatorFindings(
   private List<Step> cureOfGroup() {
     List<String> silent = report.names(one -> one.is(Member.SILENT));
     if (!report.isGroup() || report.forming() || hasMajority() || regainsMajority()) {
-      return parties.stream().anyMatch(one -> one.is(Sign.DOWN)) ? List.of() : List.of(WAIT);
+      return parties.stream().anyMatch(one -> one.is(SignOfLife.DOWN)) ? List.of() : List.of(WAIT);
     }
     if (2 * silent.size() >= report.members().size()) {
       return List.of(BRING_BACK);

@@ -3,7 +3,7 @@ package io.countersign.assessment.internal.findings;
 import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.Finding.State;
 import io.countersign.assessment.internal.FindingCause;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.Wording;
 import io.countersign.assessment.internal.facts.Shares;
@@ -124,7 +124,7 @@ public final class ExpiryFindings {
             first.equals(last) ? "on " + first : "between " + first + " and " + last);
   }
 
-  public static List<Finding> ofConsoles(Ring ring, Signs signs, Instant now) {
+  public static List<Finding> ofConsoles(Ring ring, SignsOfLife signs, Instant now) {
     List<Finding> found = new ArrayList<>();
     for (Ring.Party node : ring.inForce(Role.AGENTS)) {
       signs

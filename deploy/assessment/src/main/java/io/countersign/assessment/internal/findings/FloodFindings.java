@@ -3,7 +3,7 @@ package io.countersign.assessment.internal.findings;
 import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.Finding.State;
 import io.countersign.assessment.internal.FindingCause;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.facts.Facts;
 import io.countersign.protocol.internal.net.Flood;
@@ -17,7 +17,7 @@ public final class FloodFindings {
   private FloodFindings() {}
 
   public static List<Finding> of(Facts.Reports reports) {
-    return reports.signs().orElse(Signs.NONE).floods().stream()
+    return reports.signs().orElse(SignsOfLife.NONE).floods().stream()
         .map(flood -> finding(reports.status().coordinator(), flood))
         .toList();
   }

@@ -3,7 +3,7 @@ package io.countersign.assessment.internal.findings;
 import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.Finding.State;
 import io.countersign.assessment.internal.FindingCause;
-import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.SignOfLife;
 import io.countersign.assessment.internal.Stage;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.Wording;
@@ -38,7 +38,7 @@ public final class PartyFindings {
 
   public List<Finding> find() {
     return parties.stream()
-        .filter(party -> party.runs() && !party.is(Sign.UP) && !party.is(Sign.UNASKED))
+        .filter(party -> party.runs() && !party.is(SignOfLife.UP) && !party.is(SignOfLife.UNASKED))
         .flatMap(party -> of(party).stream())
         .toList();
   }
@@ -49,11 +49,11 @@ public final class PartyFindings {
       case DEVICE, MESSAGE_SERVER -> Optional.empty();
       case REQUESTER -> Optional.empty();
       case AGENTS ->
-          party.is(Sign.UNKNOWN)
+          party.is(SignOfLife.UNKNOWN)
               ? Optional.of(unknown(FindingCause.APPROVERS_UNKNOWN, "approvers' node", party))
               : Optional.empty();
       case COORDINATOR ->
-          party.is(Sign.HALTED) ? Optional.empty() : Optional.of(coordinator(party));
+          party.is(SignOfLife.HALTED) ? Optional.empty() : Optional.of(coordinator(party));
       case HEARTBEAT -> Optional.of(source(party));
       case SATELLITE -> Optional.of(satellite(party));
       case SERVICE -> Optional.of(service(party));
@@ -63,8 +63,9 @@ public final class PartyFindings {
   private Finding coordinator(PartyState party) {
     String noun = "coordinator";
     return switch (party.state()) {
-      case Sign.DOWN -> withInterim(down(FindingCause.COORDINATOR_DOWN, noun, party, ""), party);
-      case Sign.UNHEARD ->
+      case SignOfLife.DOWN ->
+          withInterim(down(FindingCause.COORDINATOR_DOWN, noun, party, ""), party);
+      case SignOfLife.UNHEARD ->
           Finding.of(
               FindingCause.COORDINATOR_UNHEARD,
               noun + " " + party.name(),
@@ -96,8 +97,8 @@ public final class PartyFindings {
     String noun = "heartbeat source";
     String effect = effect(party, GuardPolicy::sources, GuardPolicy::need);
     return switch (party.state()) {
-      case Sign.DOWN -> down(FindingCause.SOURCE_DOWN, noun, party, effect);
-      case Sign.UNHEARD -> unheard(FindingCause.SOURCE_UNHEARD, noun, party);
+      case SignOfLife.DOWN -> down(FindingCause.SOURCE_DOWN, noun, party, effect);
+      case SignOfLife.UNHEARD -> unheard(FindingCause.SOURCE_UNHEARD, noun, party);
       default -> unknown(FindingCause.SOURCE_UNKNOWN, noun, party);
     };
   }
@@ -106,8 +107,8 @@ public final class PartyFindings {
     String noun = "satellite";
     String effect = effect(party, GuardPolicy::satellites, GuardPolicy::needSatellites);
     return switch (party.state()) {
-      case Sign.DOWN -> down(FindingCause.SATELLITE_DOWN, noun, party, effect);
-      case Sign.UNHEARD -> unheard(FindingCause.SATELLITE_UNHEARD, noun, party);
+      case SignOfLife.DOWN -> down(FindingCause.SATELLITE_DOWN, noun, party, effect);
+      case SignOfLife.UNHEARD -> unheard(FindingCause.SATELLITE_UNHEARD, noun, party);
       default -> unknown(FindingCause.SATELLITE_UNKNOWN, noun, party);
     };
   }
@@ -158,7 +159,9 @@ public final class PartyFindings {
       if (guard.isPresent()) {
         List<String> names = members.apply(guard.get());
         long spare =
-            parties.stream().filter(one -> names.contains(one.name()) && !one.is(Sign.DOWN)).count()
+            parties.stream()
+                    .filter(one -> names.contains(one.name()) && !one.is(SignOfLife.DOWN))
+                    .count()
                 - need.apply(guard.get());
         if (spare <= 0) {
           (spare == 0 ? tight : disarmed).add(device.name());
@@ -173,13 +176,13 @@ public final class PartyFindings {
 
   private Finding service(PartyState party) {
     String name = party.name();
-    if (party.is(Sign.DOWN)) {
+    if (party.is(SignOfLife.DOWN)) {
       return serviceDown(tokensAndBackups, name, parties);
     }
-    if (party.is(Sign.UNKNOWN)) {
+    if (party.is(SignOfLife.UNKNOWN)) {
       return unknown(FindingCause.SERVICE_UNKNOWN, "crypto service", party);
     }
-    boolean sealed = party.is(Sign.SEALED) || party.is("unsealing");
+    boolean sealed = party.is(SignOfLife.SEALED) || party.is("unsealing");
     return Finding.of(
         sealed ? FindingCause.SERVICE_SEALED : FindingCause.SERVICE_NOT_READY,
         "crypto service " + name,

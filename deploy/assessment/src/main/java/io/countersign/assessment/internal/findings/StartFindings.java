@@ -3,8 +3,8 @@ package io.countersign.assessment.internal.findings;
 import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.Finding.State;
 import io.countersign.assessment.internal.FindingCause;
-import io.countersign.assessment.internal.Sign;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SignOfLife;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.assessment.internal.Stage;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.facts.PartyState;
@@ -17,8 +17,8 @@ import java.util.List;
 public final class StartFindings {
   private StartFindings() {}
 
-  public static void explain(List<Finding> findings, Signs signs, List<PartyState> parties) {
-    if (signs.signs().stream().anyMatch(sign -> sign.is(Sign.STARTING))) {
+  public static void explain(List<Finding> findings, SignsOfLife signs, List<PartyState> parties) {
+    if (signs.signs().stream().anyMatch(sign -> sign.is(SignOfLife.STARTING))) {
       findings.replaceAll(finding -> isUnheard(finding, parties) ? awaited(finding) : finding);
     }
   }

@@ -204,7 +204,7 @@ abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
   public Derived derive(Path file, Terms terms) throws IOException {
     Trailer trailer = stated(terms);
     Map<String, String> parameters = new HashMap<>(parameters(trailer));
-    parameters.putAll(ReleaseDates.of(file, terms.parameters()));
+    parameters.putAll(AptReleaseDates.of(file, terms.parameters()));
     return new Derived(toBeSigned(file, trailer), parameters);
   }
 
@@ -234,7 +234,7 @@ abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
   @Override
   public Prepared prepare(Path input, FormatOptions options) throws IOException {
     Map<String, String> stated = new HashMap<>(parameters(trailer(options)));
-    stated.putAll(ReleaseDates.of(input));
+    stated.putAll(AptReleaseDates.of(input));
     return derive(input, options.terms(stated)).prepared();
   }
 

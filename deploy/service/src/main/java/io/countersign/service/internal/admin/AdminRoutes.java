@@ -62,7 +62,7 @@ public final class AdminRoutes {
     AdminRoutes admin = new AdminRoutes(life, audit, gate);
     List<WebRoute> routes = new ArrayList<>(gate.sessionRoutes());
     routes.addAll(admin.controls());
-    routes.addAll(new ReleaseActs(life, audit, clock).routes(gate));
+    routes.addAll(new PublisherActs(life, audit, clock).routes(gate));
     routes.addAll(admin.keys(new KeyActs(life, clock)));
     routes.addAll(
         List.of(

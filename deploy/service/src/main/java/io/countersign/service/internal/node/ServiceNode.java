@@ -168,7 +168,7 @@ public final class ServiceNode implements AutoCloseable {
             opener(storage, survey, audit, policy, authenticator, access),
             audit::write,
             UNSEAL_PAUSE);
-    ReleaseSurvey releases = new ReleaseSurvey();
+    LicenceSurvey releases = new LicenceSurvey();
     RecordAge age = new RecordAge(System::nanoTime);
     Controls controls =
         new Controls(

@@ -4,7 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.approving.FollowedIndex;
 import io.countersign.admin.internal.approving.IndexFollower;
 import io.countersign.admin.internal.index.IndexException;
-import io.countersign.client.internal.openpgp.ReleaseDates;
+import io.countersign.client.internal.openpgp.AptReleaseDates;
 import io.countersign.deploy.node.internal.rebuilder.BuildIndexes;
 import io.countersign.protocol.evidence.FileSubject;
 import java.io.IOException;
@@ -85,7 +85,7 @@ final class RebuiltIndexes implements BuildIndexes {
           "it removes or downgrades %s, and %s, before the published one: build it again"
               .formatted(FollowedIndex.describe(index.firstLoss().get()), built));
     }
-    return ReleaseDates.asStated(match.request(), match.file(), IndexFollower::dateOf)
+    return AptReleaseDates.asStated(match.request(), match.file(), IndexFollower::dateOf)
         .filter(own.get().plus(LATEST)::isBefore)
         .map(date ->
             "it is dated %s, and %s, over a day earlier: build it again".formatted(date, built));

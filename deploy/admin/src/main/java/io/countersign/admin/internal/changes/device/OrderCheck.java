@@ -4,8 +4,8 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.backup.IrreversibleSteps;
 import io.countersign.admin.internal.backup.ReceiptExchange;
 import io.countersign.admin.internal.changes.RingUpdater;
-import io.countersign.assessment.internal.Oversight;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.NotableRequests;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.assessment.internal.facts.Facts;
 import io.countersign.assessment.internal.facts.RingHosts;
 import io.countersign.assessment.internal.facts.SavedShares;
@@ -49,7 +49,7 @@ final class OrderCheck {
       return; // The updater refuses it, with the reason.
     }
     LaptopSwap.requireFullMeeting(ring, after, updater.session().api());
-    Signs signs = updater.session().api().signs();
+    SignsOfLife signs = updater.session().api().signs();
     if (signs.deviceTokens().stream().anyMatch(token -> token.problem().isPresent())) {
       Optional<String> objection = new SavedShares(facts(updater, signs)).objection(after);
       if (objection.isPresent()) {
@@ -64,7 +64,7 @@ final class OrderCheck {
     IrreversibleSteps.of(updater).resharing(after.policy().custody()).forEach(updater::progress);
   }
 
-  private static Facts facts(RingUpdater updater, Signs signs) throws InterruptedException {
+  private static Facts facts(RingUpdater updater, SignsOfLife signs) throws InterruptedException {
     var api = updater.session().api();
     Ring ring = updater.ring();
     LocksView locks = PolicyDetails.exist(ring) ? api.locks() : new LocksView(List.of());
@@ -78,7 +78,7 @@ final class OrderCheck {
             Optional.of(signs),
             List.of(),
             Map.of(),
-            Oversight.NONE);
+            NotableRequests.NONE);
     return new Facts(ring, Clock.systemUTC().instant(), Optional.of(reports), List.of())
         .with(new ReceiptExchange(updater.folder(), ring).read(api));
   }

@@ -6,7 +6,7 @@ import io.countersign.admin.internal.changes.join.WelcomeFile;
 import io.countersign.admin.internal.changes.join.WordsCheck;
 import io.countersign.admin.internal.changes.policy.Names;
 import io.countersign.admin.internal.changes.reshare.Follower;
-import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.SignOfLife;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.local.LocalRing;
 import io.countersign.protocol.evidence.Ring;
@@ -113,10 +113,11 @@ final class Resharing {
 
   /** See {@link Order#retireSites}. A stolen site goes even if the ring needs its nodes. */
   void retireSites(List<String> leaving, boolean now) throws InterruptedException {
-    List<Sign> signs = now ? List.of() : updater.session().api().signs().signs();
+    List<SignOfLife> signs = now ? List.of() : updater.session().api().signs().signs();
     warnings.addAll(
         order.retireSites(
-            leaving, signs.stream().filter(one -> one.is(Sign.DOWN)).map(Sign::name).toList()));
+            leaving,
+            signs.stream().filter(one -> one.is(SignOfLife.DOWN)).map(SignOfLife::name).toList()));
   }
 
   /** Has the order signed, and follows it. */

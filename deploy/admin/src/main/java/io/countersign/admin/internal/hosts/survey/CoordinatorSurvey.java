@@ -1,7 +1,7 @@
 package io.countersign.admin.internal.hosts.survey;
 
-import io.countersign.assessment.internal.Sign;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SignOfLife;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.assessment.internal.facts.CoordinatorReport;
 import io.countersign.assessment.internal.facts.CoordinatorReport.Member;
 import io.countersign.assessment.internal.facts.TokensAndBackups;
@@ -36,12 +36,12 @@ import java.util.function.Predicate;
  *     0.8.0 added
  */
 public record CoordinatorSurvey(
-    List<Sign> signs, CoordinatorReport report, List<String> withoutReport) {
+    List<SignOfLife> signs, CoordinatorReport report, List<String> withoutReport) {
   private static final int NOT_FOUND = 404;
 
   public static CoordinatorSurvey of(Coordinators api, Ring ring) throws InterruptedException {
     List<Ring.Party> all = ring.inForce(Role.COORDINATOR);
-    List<Sign> signs = new ArrayList<>();
+    List<SignOfLife> signs = new ArrayList<>();
     List<CoordinatorReport> reports = new ArrayList<>();
     List<String> withoutReport = new ArrayList<>();
     Optional<CoordinatorReport> serving = Optional.empty();
@@ -50,16 +50,16 @@ public record CoordinatorSurvey(
           api.connections().stream()
               .filter(candidate -> candidate.coordinator().equals(party.name()))
               .findAny();
-      Sign sign =
+      SignOfLife sign =
           connection.isPresent() && all.size() > 1
               ? signOf(connection.get())
-              : Sign.unknown(party.name(), "this requester does not have its address");
+              : SignOfLife.unknown(party.name(), "this requester does not have its address");
       signs.add(sign);
-      if (connection.isPresent() && !sign.is(Sign.DOWN)) {
+      if (connection.isPresent() && !sign.is(SignOfLife.DOWN)) {
         try {
           CoordinatorReport report = fetchReport(connection.get());
           reports.add(report);
-          serving = sign.detail().equals(Sign.SERVES) ? Optional.of(report) : serving;
+          serving = sign.detail().equals(SignOfLife.SERVES) ? Optional.of(report) : serving;
         } catch (ClientException e) {
           if (e.status() == NOT_FOUND) {
             withoutReport.add(party.name());
@@ -85,7 +85,8 @@ public record CoordinatorSurvey(
    */
   public List<String> tooOld(ApiClient api, Ring ring) throws InterruptedException {
     Predicate<String> answered =
-        name -> signs.stream().noneMatch(sign -> sign.name().equals(name) && sign.is(Sign.DOWN));
+        name ->
+            signs.stream().noneMatch(sign -> sign.name().equals(name) && sign.is(SignOfLife.DOWN));
     Map<String, Integer> versions;
     try {
       versions = api.formatVersions(answered);
@@ -100,22 +101,23 @@ public record CoordinatorSurvey(
    * machine.
    */
   public Assessment assess(TokensAndBackups tokensAndBackups) {
-    return Assessment.ofCoordinators(tokensAndBackups, new Signs(signs), report);
+    return Assessment.ofCoordinators(tokensAndBackups, new SignsOfLife(signs), report);
   }
 
-  private static Sign signOf(CoordinatorConnection connection) throws InterruptedException {
+  private static SignOfLife signOf(CoordinatorConnection connection) throws InterruptedException {
     String name = connection.coordinator();
     try {
       var _ = get(connection, "/v1/health");
     } catch (ClientException e) {
       if (e.code().equals("unreachable")) {
-        return new Sign(name, Sign.DOWN, -1, CoordinatorState.UNREACHABLE.text());
+        return new SignOfLife(name, SignOfLife.DOWN, -1, CoordinatorState.UNREACHABLE.text());
       }
       if (e.code().equals("standby")) {
-        return new Sign(name, Sign.UP, 0, Causes.of(e).replaceFirst("^.*(?=stands by: )", ""));
+        return new SignOfLife(
+            name, SignOfLife.UP, 0, Causes.of(e).replaceFirst("^.*(?=stands by: )", ""));
       }
     }
-    return new Sign(name, Sign.UP, 0, Sign.SERVES);
+    return new SignOfLife(name, SignOfLife.UP, 0, SignOfLife.SERVES);
   }
 
   /** Returns one coordinator's report, if it gives one to this caller. */

@@ -1,7 +1,7 @@
 package io.countersign.admin.internal.hosts.survey;
 
-import io.countersign.assessment.internal.Oversight;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.NotableRequests;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.assessment.internal.facts.Facts;
 import io.countersign.assessment.internal.findings.IssuerFindings;
 import io.countersign.coordinator.LocksView;
@@ -53,7 +53,7 @@ public final class RingFacts {
             serves ? Optional.of(signs(api, status).with(coordinators.signs())) : Optional.empty(),
             List.of(),
             serves ? api.builds(status.coordinator()::equals) : Map.of(),
-            serves ? api.oversight() : Oversight.NONE);
+            serves ? api.oversight() : NotableRequests.NONE);
     return new Facts(
         ring.snapshot(),
         clock.instant(),
@@ -73,8 +73,8 @@ public final class RingFacts {
   }
 
   /** Returns the coordinator's signs, with this machine's clock. */
-  private static Signs signs(ApiClient api, StatusView status) throws InterruptedException {
-    Signs signs = api.signs();
+  private static SignsOfLife signs(ApiClient api, StatusView status) throws InterruptedException {
+    SignsOfLife signs = api.signs();
     return api.connections().connections().stream()
         .filter(line -> line.coordinator().equals(status.coordinator()))
         .findFirst()

@@ -1,7 +1,7 @@
 package io.countersign.admin.internal.hosts.survey;
 
 import io.countersign.assessment.internal.Finding;
-import io.countersign.assessment.internal.Signs;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.assessment.internal.facts.Facts;
 import io.countersign.assessment.internal.findings.ProtectionFindings;
 import io.countersign.deploy.local.PrivateFiles;
@@ -44,7 +44,7 @@ public record SeenTokens(RingFolder folder) {
   /** Returns a finding if no device has a token any more. */
   public List<Finding> findings(Facts facts) {
     Set<String> had =
-        with(facts.reports().flatMap(Facts.Reports::signs).orElse(Signs.NONE).deviceTokens());
+        with(facts.reports().flatMap(Facts.Reports::signs).orElse(SignsOfLife.NONE).deviceTokens());
     return ProtectionFindings.ofFormerTokens(facts, had, file()).stream().toList();
   }
 }

@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
       "Example: countersign backup --all --custodians ada,ben,safe.enrol --need 2 -o /media/usb",
       ChangeOptions.EXITS
     },
-    subcommands = {SealCommand.class, VerifyBackupCommand.class, ReleaseCommand.class},
+    subcommands = {SealCommand.class, VerifyBackupCommand.class, PieceCommand.class},
     mixinStandardHelpOptions = true)
 public final class BackupCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();

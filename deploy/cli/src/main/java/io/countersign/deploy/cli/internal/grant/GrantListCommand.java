@@ -4,7 +4,7 @@ import io.countersign.admin.internal.approving.Approver;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.assessment.internal.LiveGrant;
 import io.countersign.client.internal.Grants;
-import io.countersign.coordinator.internal.request.OversightViews;
+import io.countersign.coordinator.internal.request.NotableRequestViews;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.inbox.ApproverOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -39,7 +39,7 @@ final class GrantListCommand implements Callable<Integer> {
 
   private void listForCard() throws InterruptedException {
     try (Approver person = options.open()) {
-      List<LiveGrant> grants = OversightViews.grants(person.inbox().list());
+      List<LiveGrant> grants = NotableRequestViews.grants(person.inbox().list());
       if (options.json()) {
         Console.json(grants);
       } else if (grants.isEmpty()) {

@@ -3,7 +3,7 @@ package io.countersign.deploy.cli.internal.ring;
 import io.countersign.admin.internal.hosts.ring.CopyTrust;
 import io.countersign.admin.internal.hosts.ring.RingStatus;
 import io.countersign.assessment.internal.LiveGrant;
-import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.SignOfLife;
 import io.countersign.assessment.internal.Wording;
 import io.countersign.assessment.internal.facts.Margin;
 import io.countersign.assessment.internal.facts.PartyState;
@@ -94,7 +94,7 @@ final class StatusSummary {
                 device ->
                     states.getOrDefault(
                         device.name(),
-                        device.state().equals(Sign.DOWN) ? DeviceToken.UNKNOWN : "none"),
+                        device.state().equals(SignOfLife.DOWN) ? DeviceToken.UNKNOWN : "none"),
                 StatusView.DeviceView::name)
             + " (as the devices report)");
   }
@@ -105,7 +105,7 @@ final class StatusSummary {
         grouped(
             found.assessment().parties().stream()
                 .filter(party -> party.runs() && !party.role().equals(Role.DEVICE.label()))
-                .filter(party -> !party.is(Sign.UP) && !party.is(Sign.UNASKED)),
+                .filter(party -> !party.is(SignOfLife.UP) && !party.is(SignOfLife.UNASKED)),
             PartyState::state,
             PartyState::name);
     return text.isEmpty() ? List.of() : List.of(text);

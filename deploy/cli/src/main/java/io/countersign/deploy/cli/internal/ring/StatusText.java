@@ -6,7 +6,7 @@ import io.countersign.admin.internal.hosts.ring.RingStatus;
 import io.countersign.admin.internal.session.DelegationText;
 import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.LiveGrant;
-import io.countersign.assessment.internal.Sign;
+import io.countersign.assessment.internal.SignOfLife;
 import io.countersign.assessment.internal.facts.Margin;
 import io.countersign.assessment.internal.facts.PartyState;
 import io.countersign.assessment.internal.facts.SiteLoss;
@@ -117,7 +117,7 @@ final class StatusText {
   }
 
   private static String evidence(PartyState party) {
-    boolean used = party.is(Sign.UNASKED) && !party.runs();
+    boolean used = party.is(SignOfLife.UNASKED) && !party.runs();
     if (party.evidenceMillis() < 0) {
       return used ? "not used since the coordinator started" : "no evidence";
     }

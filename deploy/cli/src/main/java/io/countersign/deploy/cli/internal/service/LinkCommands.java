@@ -9,7 +9,7 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.service.internal.admin.ReleaseActs;
+import io.countersign.service.internal.admin.PublisherActs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ final class LinkCommands {
             options().isNonInteractive());
       }
 
-      Map<?, ?> answer = service.post("rotate-link", new ReleaseActs.Rotation(finish), Map.class);
+      Map<?, ?> answer = service.post("rotate-link", new PublisherActs.Rotation(finish), Map.class);
       List<String> text = new ArrayList<>();
       text.add(
           finish
@@ -113,7 +113,7 @@ final class LinkCommands {
         throw new CommandFailure(ExitCode.LOCAL, "give either --to or --broadcast");
       }
       OutputFile file = OutputFile.of(out, OutputFile.Existing.KEEP, List.of());
-      ReleaseActs.Sealed sealed =
+      PublisherActs.Sealed sealed =
           to.isPresent()
               ? Publisher.deliver(service, product, to.get())
               : Publisher.broadcast(service, product);

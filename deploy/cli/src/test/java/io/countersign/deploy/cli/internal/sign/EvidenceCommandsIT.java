@@ -16,7 +16,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.request.Refusals;
 import io.countersign.protocol.internal.record.TrustAnchor;
 import io.countersign.protocol.offline.EvidenceFile;
-import io.countersign.protocol.offline.Release;
+import io.countersign.protocol.offline.Handout;
 import io.countersign.protocol.testing.TestEvidence;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -170,9 +170,9 @@ class EvidenceCommandsIT {
   @Test
   void refusalsAreThoseThatTheCoordinatorLogged() throws IOException {
     for (List<String> refusals : List.of(List.<String>of(), List.of("ada: wrong draft"))) {
-      Map<String, Object> body = Release.body(1, List.of("device-1", "device-2"), SIGNATURE, 0);
+      Map<String, Object> body = Handout.body(1, List.of("device-1", "device-2"), SIGNATURE, 0);
       body.put(Refusals.FIELD, refusals);
-      String released = TestEvidence.logged(RING, AT, REQUEST, Release.KIND, body);
+      String released = TestEvidence.logged(RING, AT, REQUEST, Handout.KIND, body);
 
       assertThat(verify(with(EVIDENCE.records(), EVIDENCE.signers(), released))).isEqualTo(0);
       assertThat(verify(RING.pin().hex(), "refusals=0")).isEqualTo(refusals.isEmpty() ? 0 : 14);
@@ -255,7 +255,7 @@ class EvidenceCommandsIT {
     List<String> devices = List.of("device-1", "device-2");
     String released =
         TestEvidence.logged(
-            RING, late, REQUEST, Release.KIND, Release.body(1, devices, SIGNATURE, 0));
+            RING, late, REQUEST, Handout.KIND, Handout.body(1, devices, SIGNATURE, 0));
 
     assertThat(verify(with(EVIDENCE.records(), EVIDENCE.signers(), ""))).isEqualTo(12);
     assertThat(verify(with(List.of(), EVIDENCE.signers(), EVIDENCE.log()))).isEqualTo(12);

@@ -11,7 +11,7 @@ import io.countersign.client.internal.formats.ForeignTrailer;
 import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.client.internal.formats.SignedText;
 import io.countersign.client.internal.formats.SubjectCheck;
-import io.countersign.client.internal.openpgp.ReleaseDates;
+import io.countersign.client.internal.openpgp.AptReleaseDates;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -216,7 +216,7 @@ public final class BuildFolder {
       if (found == null) {
         Builds.Wanted wanted = question.files().get(slot);
         found =
-            ReleaseDates.asStated(
+            AptReleaseDates.asStated(
                 wanted.request(), file, dated -> judge(wanted, signer, file, dated));
         known.put(key, found);
         if (known.size() > MAX_KNOWN) {

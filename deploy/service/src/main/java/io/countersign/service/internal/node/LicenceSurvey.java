@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  * Caches which of a crypto service's published release statements, such as licences to install a
  * package, expire soon or have expired. So a health check never waits for the storage. Thread-safe.
  */
-final class ReleaseSurvey {
-  private static final Logger LOG = LoggerFactory.getLogger(ReleaseSurvey.class);
+final class LicenceSurvey {
+  private static final Logger LOG = LoggerFactory.getLogger(LicenceSurvey.class);
 
   private volatile List<ServiceFacts.Ending> ending = List.of();
 

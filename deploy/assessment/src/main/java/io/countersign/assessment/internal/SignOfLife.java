@@ -6,7 +6,7 @@ package io.countersign.assessment.internal;
  * @param millis the age of the observation; -1 if there is none
  * @param detail an explanation of the state; may be empty
  */
-public record Sign(String name, String state, long millis, String detail) {
+public record SignOfLife(String name, String state, long millis, String detail) {
   public static final String UP = "up";
   public static final String DOWN = "down";
   public static final String HALTED = "halted";
@@ -27,13 +27,13 @@ public record Sign(String name, String state, long millis, String detail) {
   /** The detail of a coordinator that answers as the serving one. */
   public static final String SERVES = "serves";
 
-  public Sign {
+  public SignOfLife {
     state = Finding.printable(state);
     detail = Finding.printable(detail);
   }
 
-  public static Sign unknown(String name, String why) {
-    return new Sign(name, UNKNOWN, -1, why);
+  public static SignOfLife unknown(String name, String why) {
+    return new SignOfLife(name, UNKNOWN, -1, why);
   }
 
   public boolean is(String wanted) {

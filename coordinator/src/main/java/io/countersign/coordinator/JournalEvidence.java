@@ -12,7 +12,7 @@ import java.util.List;
  * @param file the evidence without configuration records
  * @param ringRecord sequence number of the last configuration record that it needs
  */
-public record ReleasedEvidence(EvidenceFile file, long ringRecord) {
+public record JournalEvidence(EvidenceFile file, long ringRecord) {
 
   /**
    * Returns the evidence with the configuration records added.

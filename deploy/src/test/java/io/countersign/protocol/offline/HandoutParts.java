@@ -11,16 +11,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** The fuzz target for the log line that a coordinator signs into a signature's evidence. */
-public final class ReleaseParts {
-  private ReleaseParts() {}
+public final class HandoutParts {
+  private HandoutParts() {}
 
   public static Part line() {
     var identity = Scene.MEMORY.identity(TestRing.COORDINATOR);
     LogEntry entry =
         LogEntry.of(
-            Release.KIND,
+            Handout.KIND,
             Scene.REQUEST.id().hex(),
-            Release.body(1, List.of("device-1", "device-2"), Octets.of(Scene.DOCUMENT), 0));
+            Handout.body(1, List.of("device-1", "device-2"), Octets.of(Scene.DOCUMENT), 0));
     return Part.of(
             Form.JSON,
             line -> {
@@ -30,7 +30,7 @@ public final class ReleaseParts {
                       new String(line, StandardCharsets.UTF_8),
                       identity.publicKey().serial(),
                       identity::sign);
-              Release.verified(statement, Scene.RING).judged(Scene.REQUEST.request());
+              Handout.verified(statement, Scene.RING).judged(Scene.REQUEST.request());
             },
             Scene.utf8(LogRecord.of(Scene.NOW, entry).line()))
         .upTo(32 * 1024);

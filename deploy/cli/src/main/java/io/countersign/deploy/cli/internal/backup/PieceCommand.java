@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
       "Exit codes: 0 written; 1 local error; 3 other words, a revoked member, or not a custodian; 6 damaged."
     },
     mixinStandardHelpOptions = true)
-final class ReleaseCommand implements Callable<Integer> {
+final class PieceCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private CardOptions card = new CardOptions();
   @Mixin private Words words = new Words();

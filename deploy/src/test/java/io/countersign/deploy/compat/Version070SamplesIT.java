@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Pauses and resumes                       journal, devices' logs      the step
  * </pre>
  */
-class Release070SamplesIT {
+class Version070SamplesIT {
   @TempDir private static Path folder;
   private static Samples samples;
   private static Ring ring;

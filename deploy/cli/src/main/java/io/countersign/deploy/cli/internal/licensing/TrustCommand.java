@@ -1,4 +1,4 @@
-package io.countersign.deploy.cli.internal.release;
+package io.countersign.deploy.cli.internal.licensing;
 
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.Session;
@@ -34,7 +34,7 @@ import picocli.CommandLine.ParentCommand;
     },
     mixinStandardHelpOptions = true)
 final class TrustCommand implements Callable<Integer> {
-  @ParentCommand private ReleaseCommand parent = new ReleaseCommand();
+  @ParentCommand private LicenseCommand parent = new LicenseCommand();
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private LicenceKeyOption key = new LicenceKeyOption();
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /** Tests parallel mode: votes first, then the partial signature, then its proof on request. */
-class ReleaseTest {
+class HandoutTest {
   private final CoreDevice device = new CoreDevice(1);
   private final TestAttempt attempt = TestAttempt.parallel(1, 1, 2, 4);
 

@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * KRL with another program's entries     ca.krl                          the step
  * </pre>
  */
-class Release040SamplesIT {
+class Version040SamplesIT {
   @TempDir private static Path folder;
   private static Samples samples;
   private static Ring ring;

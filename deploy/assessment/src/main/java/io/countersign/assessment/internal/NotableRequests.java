@@ -10,11 +10,11 @@ import java.util.List;
  * @param differences newest first
  * @param blocked the oldest of each key
  */
-public record Oversight(
+public record NotableRequests(
     List<LiveGrant> grants, List<BuildDifference> differences, List<BlockedRequest> blocked) {
-  public static final Oversight NONE = new Oversight(List.of(), List.of(), List.of());
+  public static final NotableRequests NONE = new NotableRequests(List.of(), List.of(), List.of());
 
-  public Oversight with(List<BlockedRequest> requests) {
-    return new Oversight(grants, differences, requests);
+  public NotableRequests with(List<BlockedRequest> requests) {
+    return new NotableRequests(grants, differences, requests);
   }
 }

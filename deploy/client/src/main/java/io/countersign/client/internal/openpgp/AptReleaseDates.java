@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * repository differ. An Ed25519 request holds only a hash of the text, so its subject states them.
  * An approver puts them into their own copy, which must then give the signed bytes.
  */
-public final class ReleaseDates {
+public final class AptReleaseDates {
   private static final int HEAD_BYTES = 64 * 1024;
   private static final Pattern HASHES = Pattern.compile("\n(?:MD5Sum|SHA1|SHA256|SHA512):\n");
   private static final Pattern FIELD =
@@ -32,7 +32,7 @@ public final class ReleaseDates {
     T read(Path file) throws IOException;
   }
 
-  private ReleaseDates() {}
+  private AptReleaseDates() {}
 
   /** Returns the dates as a subject's parameters; none if the file is no {@code Release}. */
   static Map<String, String> of(Path file) throws IOException {

@@ -97,7 +97,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Derived and rotated keys, context      service/service, invoice.*      theLastRecord..., the step
  * </pre>
  */
-class Release030SamplesIT {
+class Version030SamplesIT {
   @TempDir private static Path folder;
   private static Samples samples;
   private static Ring ring;

@@ -58,7 +58,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Renewal's settings, a proof's answer     backup-renewal.json, .piece the step
  * </pre>
  */
-class Release060SamplesIT {
+class Version060SamplesIT {
   @TempDir private static Path folder;
   private static Samples samples;
   private static Ring ring;

@@ -67,7 +67,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Receipts, OpenPGP certificates           journal/ca                  the step
  * </pre>
  */
-class Release050SamplesIT {
+class Version050SamplesIT {
   @TempDir private static Path folder;
   private static Samples samples;
   private static Ring ring;
@@ -158,7 +158,7 @@ class Release050SamplesIT {
       assertMatches(asked.request(), items.get(0).content(), inputs.get(0));
       return;
     }
-    Batch batch = Batch.of(items.stream().map(Release050SamplesIT::entry).toList());
+    Batch batch = Batch.of(items.stream().map(Version050SamplesIT::entry).toList());
     List<SigningRequest> entries = Mandate.of(asked, batch.encode()).entries();
     for (int slot = 0; slot < inputs.size(); slot++) {
       assertMatches(entries.get(slot), batch.entries().get(slot).enclosed(), inputs.get(slot));

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Evidence, bundles, logs, journals, plans and transcripts written by release 0.1.0 open with this
  * build. The scenario {@code stored} starts the rings of the same archive.
  */
-class ReleasedSamplesTest {
+class Version010SamplesTest {
   private static final String ARCHIVE = "src/test/resources/released/0.1.0/samples.tar.gz";
 
   @TempDir private static Path folder;

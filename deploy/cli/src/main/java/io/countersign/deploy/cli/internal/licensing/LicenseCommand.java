@@ -1,4 +1,4 @@
-package io.countersign.deploy.cli.internal.release;
+package io.countersign.deploy.cli.internal.licensing;
 
 import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.admin.internal.file.InputFile;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
       Statements.EXITS
     },
     subcommands = {LatestCommand.class, TrustCommand.class})
-public final class ReleaseCommand implements Callable<Integer> {
+public final class LicenseCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private RequestOptions request = new RequestOptions();

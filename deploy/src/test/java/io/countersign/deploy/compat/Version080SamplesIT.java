@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Laptops, with attendance 1            laptops/                everyLog..., the check
  * </pre>
  */
-class Release080SamplesIT {
+class Version080SamplesIT {
   @TempDir private static Path folder;
   private static Samples samples;
 

@@ -25,11 +25,11 @@ import java.util.stream.IntStream;
  * stored bytes again (I4). For a key of purpose {@code unwrap}, and for a request with a seal, it
  * holds the devices' sealed values instead, which only the requester can verify.
  */
-public final class ReleasedSignature {
+public final class VerifiedSignature {
   private final Octets octets;
-  private final Supplier<ReleasedEvidence> evidence;
+  private final Supplier<JournalEvidence> evidence;
 
-  private ReleasedSignature(Octets octets, Supplier<ReleasedEvidence> evidence) {
+  private VerifiedSignature(Octets octets, Supplier<JournalEvidence> evidence) {
     this.octets = octets;
     this.evidence = evidence;
   }
@@ -42,11 +42,11 @@ public final class ReleasedSignature {
    * @throws IllegalStateException if the signature does not verify, which means that the journal
    *     was altered
    */
-  static ReleasedSignature stored(
+  static VerifiedSignature stored(
       ResolvedRequest request,
       Octets octets,
       List<Signature> verified,
-      Supplier<ReleasedEvidence> evidence) {
+      Supplier<JournalEvidence> evidence) {
     boolean sound =
         request.key().record().unwraps()
             || request.request().hasSeal()
@@ -55,23 +55,23 @@ public final class ReleasedSignature {
             || (octets.length() == request.requests().size() * KeyType.signatureBytes(request.key())
                 && IntStream.range(0, request.requests().size())
                     .allMatch(index -> verifies(request, octets, index, evidence)));
-    return ifSound(sound, request, new ReleasedSignature(octets, evidence));
+    return ifSound(sound, request, new VerifiedSignature(octets, evidence));
   }
 
   /** Verifies and returns the signature of one entry of a slice, with that entry's evidence. */
-  static ReleasedSignature ofEntry(
-      ResolvedRequest slice, Octets octets, int index, Supplier<ReleasedEvidence> evidence) {
-    ReleasedEvidence any = evidence.get();
+  static VerifiedSignature ofEntry(
+      ResolvedRequest slice, Octets octets, int index, Supplier<JournalEvidence> evidence) {
+    JournalEvidence any = evidence.get();
     EvidenceFile own = EvidenceWriter.ofEntry(slice, any.file(), octets, index);
     return ifSound(
         verifies(slice, octets, index, () -> any),
         slice,
-        new ReleasedSignature(
-            own.entrySignature().orElseThrow(), () -> new ReleasedEvidence(own, any.ringRecord())));
+        new VerifiedSignature(
+            own.entrySignature().orElseThrow(), () -> new JournalEvidence(own, any.ringRecord())));
   }
 
-  private static ReleasedSignature ifSound(
-      boolean sound, ResolvedRequest request, ReleasedSignature signature) {
+  private static VerifiedSignature ifSound(
+      boolean sound, ResolvedRequest request, VerifiedSignature signature) {
     if (!sound) {
       throw new IllegalStateException(
           "the stored signature does not verify under " + request.key().name());
@@ -84,7 +84,7 @@ public final class ReleasedSignature {
    * it.
    */
   private static boolean verifies(
-      ResolvedRequest resolved, Octets all, int index, Supplier<ReleasedEvidence> evidence) {
+      ResolvedRequest resolved, Octets all, int index, Supplier<JournalEvidence> evidence) {
     Ring.KeySet key = resolved.key();
     SigningRequest request = resolved.requests().get(index);
     Octets signature = all.split(KeyType.signatureBytes(key)).get(index);
@@ -118,7 +118,7 @@ public final class ReleasedSignature {
   }
 
   /** Returns the evidence of how the signature was produced. Thread-safe. */
-  public ReleasedEvidence evidence() {
+  public JournalEvidence evidence() {
     return evidence.get();
   }
 
@@ -150,6 +150,6 @@ public final class ReleasedSignature {
 
   @Override
   public String toString() {
-    return "ReleasedSignature[" + octets.length() + " octets]";
+    return "VerifiedSignature[" + octets.length() + " octets]";
   }
 }

@@ -26,7 +26,7 @@ import java.util.Optional;
  * @param signature SHA-256 of the signature, hex
  * @param ringRecord number of the current configuration record
  */
-public record Release(
+public record Handout(
     String coordinator,
     Instant at,
     String request,
@@ -45,10 +45,10 @@ public record Release(
   public static final String COMBINED = "combined";
 
   /** The entries of a slice share one statement. */
-  private static final Memo<Stated, Release> VERIFIED = new Memo<>(16, Release::verify);
+  private static final Memo<Stated, Handout> VERIFIED = new Memo<>(16, Handout::verify);
 
   private static final Memo<String, Optional<List<String>>> REFUSALS =
-      new Memo<>(16, Release::readRefusals);
+      new Memo<>(16, Handout::readRefusals);
 
   private record Stated(String statement, Ring ring, long sequence) {}
 
@@ -69,18 +69,18 @@ public record Release(
    * @throws EvidenceException {@code log:signature}, {@code log:revoked}, or {@code log} if the
    *     line is not a release
    */
-  static Release verified(String statement, Ring ring) {
+  static Handout verified(String statement, Ring ring) {
     return VERIFIED.of(new Stated(statement, ring, ring.sequence()));
   }
 
-  private static Release verify(Stated stated) {
+  private static Handout verify(Stated stated) {
     LineStatement signed = LineStatement.verified(stated.statement(), stated.ring());
     LogRecord record = signed.record();
     try {
       if (!record.kind().equals(KIND)) {
         throw new IllegalArgumentException("is of kind " + record.kind() + ", want " + KIND);
       }
-      return new Release(
+      return new Handout(
           signed.node(),
           record.has(COMBINED) ? Instant.ofEpochSecond(record.number(COMBINED)) : record.at(),
           record.request().orElse(""),

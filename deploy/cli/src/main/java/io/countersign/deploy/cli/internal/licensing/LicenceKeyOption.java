@@ -1,4 +1,4 @@
-package io.countersign.deploy.cli.internal.release;
+package io.countersign.deploy.cli.internal.licensing;
 
 import io.countersign.admin.internal.licences.LicenceKeys;
 import picocli.CommandLine.Option;

@@ -2,7 +2,7 @@ package io.countersign.coordinator.internal.request;
 
 import io.countersign.assessment.internal.BuildDifference;
 import io.countersign.assessment.internal.LiveGrant;
-import io.countersign.assessment.internal.Oversight;
+import io.countersign.assessment.internal.NotableRequests;
 import io.countersign.coordinator.RequestView;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Builds an {@link Oversight} from a list of requests: the grants (approvals in advance) with
+ * Builds an {@link NotableRequests} from a list of requests: the grants (approvals in advance) with
  * signatures left, and the requests whose file differs from a site's own build. Pure.
  */
-public final class OversightViews {
-  private OversightViews() {}
+public final class NotableRequestViews {
+  private NotableRequestViews() {}
 
   /**
    * Returns the part that a caller may see. Other requesters' grants are only for a caller who may
@@ -22,13 +22,13 @@ public final class OversightViews {
    *
    * @param caller a requester or a proposer's card; empty for a console
    */
-  public static Oversight of(List<RequestView> views, Ring ring, String caller) {
+  public static NotableRequests of(List<RequestView> views, Ring ring, String caller) {
     boolean seesAll =
         ring.policy()
             .requester(caller)
             .map(rights -> rights.keys().contains(RingRecord.SWA))
             .orElse(true);
-    return new Oversight(
+    return new NotableRequests(
         grants(views).stream().filter(one -> seesAll || one.requester().equals(caller)).toList(),
         views.stream().flatMap(view -> difference(view).stream()).toList(),
         List.of());

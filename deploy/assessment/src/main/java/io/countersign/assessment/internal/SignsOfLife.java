@@ -13,25 +13,25 @@ import java.util.stream.Stream;
  * Signs of life: the last observed states of the parties that {@code GET /v1/status} leaves out;
  * the JSON of {@code GET /v1/signs}.
  */
-public record Signs(
-    List<Sign> signs,
+public record SignsOfLife(
+    List<SignOfLife> signs,
     List<DeviceToken> deviceTokens,
     List<Flood> floods,
     List<ClockOffset> clocks) {
-  public static final Signs NONE = new Signs(List.of());
+  public static final SignsOfLife NONE = new SignsOfLife(List.of());
 
-  public Signs(List<Sign> signs) {
+  public SignsOfLife(List<SignOfLife> signs) {
     this(signs, List.of());
   }
 
-  public Signs(List<Sign> signs, List<DeviceToken> deviceTokens) {
+  public SignsOfLife(List<SignOfLife> signs, List<DeviceToken> deviceTokens) {
     this(signs, deviceTokens, List.of(), List.of());
   }
 
   /** Returns a copy in which the given signs replace those of the same parties. */
-  public Signs with(List<Sign> better) {
-    Set<String> names = better.stream().map(Sign::name).collect(Collectors.toSet());
-    return new Signs(
+  public SignsOfLife with(List<SignOfLife> better) {
+    Set<String> names = better.stream().map(SignOfLife::name).collect(Collectors.toSet());
+    return new SignsOfLife(
         Stream.concat(signs.stream().filter(one -> !names.contains(one.name())), better.stream())
             .toList(),
         deviceTokens,
@@ -40,12 +40,12 @@ public record Signs(
   }
 
   /** Returns a copy with one more clock, such as the caller's own. */
-  public Signs with(ClockOffset clock) {
-    return new Signs(
+  public SignsOfLife with(ClockOffset clock) {
+    return new SignsOfLife(
         signs, deviceTokens, floods, Stream.concat(clocks.stream(), Stream.of(clock)).toList());
   }
 
-  public Optional<Sign> of(String name) {
+  public Optional<SignOfLife> of(String name) {
     return signs.stream().filter(one -> one.name().equals(name)).findFirst();
   }
 }

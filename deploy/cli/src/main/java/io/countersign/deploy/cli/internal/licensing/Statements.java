@@ -1,4 +1,4 @@
-package io.countersign.deploy.cli.internal.release;
+package io.countersign.deploy.cli.internal.licensing;
 
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.SignatureOutput;

@@ -192,7 +192,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Delivery, encrypted package           pump.delivery, service/mirror      aRelease...
  * </pre>
  */
-class Release020SamplesIT {
+class Version020SamplesIT {
   @TempDir private static Path folder;
   private static Samples samples;
   private static Ring ring;
@@ -321,7 +321,7 @@ class Release020SamplesIT {
         .hasSize(2)
         .allSatisfy(device ->
             assertThat(report.approversOf(device))
-                .map(Release020SamplesIT::describe)
+                .map(Version020SamplesIT::describe)
                 .containsExactlyInAnyOrder(approvers.split("; ", -1)));
   }
 

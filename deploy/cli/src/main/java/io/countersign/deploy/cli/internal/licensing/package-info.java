@@ -3,6 +3,6 @@
  * file.
  */
 @NullMarked
-package io.countersign.deploy.cli.internal.release;
+package io.countersign.deploy.cli.internal.licensing;
 
 import org.jspecify.annotations.NullMarked;

@@ -31,14 +31,14 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /** Fuzzes licences, trust files, bundles and the archives in them. */
-final class Releases {
+final class LicensedPackages {
   private static final int BLOCK = 512;
   private static final int CHECKSUM = 148;
   private static final int MAGIC = 257;
   private static final List<String> FILES =
       List.of("top/bin/countersign", "top/lib/deploy-1.2.jar", "top/" + "long".repeat(30));
 
-  private Releases() {}
+  private LicensedPackages() {}
 
   static Map<String, Entry> parts() throws IOException {
     Instant end = Scene.NOW.plusSeconds(600);
@@ -65,8 +65,9 @@ final class Releases {
     Bundle.write(signed, new ByteArrayInputStream(Scene.DOCUMENT), bundle);
     byte[] tar = tar();
     return Map.of(
-        "licence", Part.stored(Licence.class, Releases::review, licence),
-        "latest", Part.stored(Latest.class, Releases::review, Latest.of(licence, Scene.NOW, end)),
+        "licence", Part.stored(Licence.class, LicensedPackages::review, licence),
+        "latest",
+            Part.stored(Latest.class, LicensedPackages::review, Latest.of(licence, Scene.NOW, end)),
         "licence-file",
             Part.file(
                     Form.TEXT,
@@ -95,7 +96,8 @@ final class Releases {
             Part.of(Form.OCTETS, bytes -> unpack(withChecksums(bytes)), tar)
                 .refusing(AdminException.class),
         "compressed",
-            Part.of(Form.OCTETS, Releases::unpack, zip(), gzip(tar)).refusing(AdminException.class),
+            Part.of(Form.OCTETS, LicensedPackages::unpack, zip(), gzip(tar))
+                .refusing(AdminException.class),
         "tarball",
             Part.of(
                     Form.OCTETS,

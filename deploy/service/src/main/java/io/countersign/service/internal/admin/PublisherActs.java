@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.function.BiFunction;
 
 /** The calls of a product's publishers, and their JSON bodies. An unused text is empty. */
-public final class ReleaseActs {
+public final class PublisherActs {
   private static final int RSA_BITS = 3072;
 
   /** A licence, a latest statement, or both. */
@@ -49,7 +49,7 @@ public final class ReleaseActs {
   private final Audit audit;
   private final Clock clock;
 
-  ReleaseActs(LifeCycle life, Audit audit, Clock clock) {
+  PublisherActs(LifeCycle life, Audit audit, Clock clock) {
     this.life = life;
     this.audit = audit;
     this.clock = clock;
