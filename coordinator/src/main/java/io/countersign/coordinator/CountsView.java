@@ -10,7 +10,7 @@ import java.util.Map;
  * @param ended ended requests, by final state
  * @param attempts planned attempts
  * @param failedAttempts failed attempts
- * @param partials partial signatures and hops in released signatures
+ * @param partials partial signatures and hops in the signatures that were handed out
  * @param refusals rejections of clients and approvers, by failed check
  * @param culprits devices that gave wrong values
  * @param signedWithin signed requests per bucket of {@link #BOUNDS}; not cumulative

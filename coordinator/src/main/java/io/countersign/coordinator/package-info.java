@@ -1,6 +1,6 @@
 /**
  * The coordinator: accepts requests, collects approvals, has devices sign, combines their values,
- * and releases only signatures that it has verified (I4). It holds no share and has no authority:
+ * and hands out only signatures that it has verified (I4). It holds no share and has no authority:
  * every device repeats all checks.
  *
  * <p>This package holds the guardian actor and its settings; start at {@link

@@ -141,7 +141,7 @@ public final class RequestOnBench {
       committed = committed.apply(event, core.ring());
     }
     var released =
-        new RequestInput.Released(LogRecord.of(at, AuditEntries.release(committed)).line(), "");
+        new RequestInput.HandedOut(LogRecord.of(at, AuditEntries.handout(committed)).line(), "");
     var context = new StepContext(at, at, at, Health.NOTHING, true, true, LatencyEstimator.UNKNOWN);
     RequestState logged = core.step(committed, TransientState.NONE, released, context).stored();
     return EvidenceWriter.of(logged, core.ring(), statement).file();
@@ -213,7 +213,7 @@ public final class RequestOnBench {
       }
     }
     if (stored.combined().isPresent()) {
-      sent.addAll(step(new RequestInput.Released("", ""), now));
+      sent.addAll(step(new RequestInput.HandedOut("", ""), now));
     }
     return sent;
   }

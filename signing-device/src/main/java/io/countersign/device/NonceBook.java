@@ -63,7 +63,7 @@ final class NonceBook implements AutoCloseable {
       List<FrostNonces> nonces,
       List<Octets> messages,
       Duration end,
-      Set<List<DeviceProtocol.Vote>> released) {
+      Set<List<DeviceProtocol.Vote>> handedOut) {
     void erase() {
       nonces.forEach(FrostNonces::close);
     }
@@ -142,20 +142,20 @@ final class NonceBook implements AutoCloseable {
   }
 
   /**
-   * Ties unused nonces to the first votes that release them, which are the ones in the log.
+   * Ties unused nonces to the first votes that hand them out, which are the ones in the log.
    *
    * @throws RefusalException {@code attempt:nonce} for others
    */
   synchronized void bind(Octets request, HeaderHash header, List<DeviceProtocol.Vote> votes) {
     Open found = open.get(request);
     if (found != null && found.header().equals(header)) {
-      if (!found.released().isEmpty() && !found.released().contains(votes)) {
+      if (!found.handedOut().isEmpty() && !found.handedOut().contains(votes)) {
         throw new RefusalException(
             Refusal.Code.ATTEMPT_USED,
             "attempt:nonce",
             "this attempt was released with other votes: plan a new one");
       }
-      found.released().add(votes);
+      found.handedOut().add(votes);
     }
   }
 

@@ -15,7 +15,7 @@
  *   <li>The core votes. {@code EffectQueue} holds the reply until the vote is durable in the {@link
  *       io.countersign.device.DeviceLog} (I7).
  *   <li>The coordinator sends {@code SignPartially} with the votes of all t signers. {@code
- *       ParallelSigning} runs {@code AttemptCheck} and {@code VoteCheck}, logs the release and
+ *       ParallelSigning} runs {@code AttemptCheck} and {@code VoteCheck}, logs the handout and
  *       requests a {@code Job}. In serial mode {@code SerialSigning} does this for {@code SignHop}.
  *   <li>{@code JobRunner} runs the job on the compute dispatcher. {@code ShareSigner} checks the
  *       {@link io.countersign.device.Gate}, takes the share from the {@link

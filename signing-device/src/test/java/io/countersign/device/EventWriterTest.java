@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.device.internal.core.HopCheck;
 import io.countersign.device.internal.ledger.DeviceEvent;
 import io.countersign.device.internal.ledger.DeviceEvent.Act;
+import io.countersign.device.internal.ledger.DeviceEvent.HandedOut;
 import io.countersign.device.internal.ledger.DeviceEvent.HopAnswered;
 import io.countersign.device.internal.ledger.DeviceEvent.HopStarted;
 import io.countersign.device.internal.ledger.DeviceEvent.Proved;
-import io.countersign.device.internal.ledger.DeviceEvent.Released;
 import io.countersign.device.internal.ledger.DeviceEvent.Voted;
 import io.countersign.device.internal.log.EventReader;
 import io.countersign.device.internal.log.EventWriter;
@@ -55,7 +55,7 @@ class EventWriterTest {
             3,
             Bench.NOW,
             Optional.empty()),
-        new Released(ID, 7, ATTEMPT.header().hash(), ATTEMPT.votes(), List.of()),
+        new HandedOut(ID, 7, ATTEMPT.header().hash(), ATTEMPT.votes(), List.of()),
         new HopStarted(
             ID, 7, ATTEMPT.header().hash(), 3, HopCheck.digest(List.of()), ATTEMPT.votes()),
         new HopAnswered(ID, 7, new Hop(4, octets(256), octets(336), octets(64))),

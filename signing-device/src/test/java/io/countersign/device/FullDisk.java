@@ -256,7 +256,7 @@ public final class FullDisk implements AutoCloseable {
         ledger()
             .attempt(attempt.request().id(), attempt.plan().attempt())
             .orElseThrow(() -> new IllegalStateException("no record of " + answer));
-    if (answer instanceof PartiallySigned && !known.released()) {
+    if (answer instanceof PartiallySigned && !known.handedOut()) {
       throw new IllegalStateException("no record of the release of " + answer);
     }
   }

@@ -172,7 +172,7 @@ final class AttemptCheck {
   }
 
   /**
-   * Returns the result of an unwrap request or a sealed one, as the coordinator released it.
+   * Returns the result of an unwrap request or a sealed one, as the coordinator handed it out.
    *
    * @throws EvidenceException {@code evidence:missing}, {@code partial:signature}
    */

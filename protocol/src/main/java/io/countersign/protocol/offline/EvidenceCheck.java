@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A requester of that ring signed the request.
  *   <li>The signature, if given, is a standard RSA signature of the document, and the document is
  *       the one requested.
- *   <li>The coordinator logged the release (I7) under exactly the last of these records. The
+ *   <li>The coordinator logged the handout (I7) under exactly the last of these records. The
  *       remaining checks apply as of that time.
  *   <li>The request was valid, neither requester nor devices were revoked, and the key allows the
  *       purpose, algorithm and mode.
@@ -220,13 +220,13 @@ public final class EvidenceCheck {
         .filter(s -> !ofEntry.equals(Optional.of(s)) || !document.isWholeDocumentOf(asked))
         .ifPresent(s -> document.requireSigned(ring, key, asked.algorithm(), s));
     document.requireOf(asked);
-    Handout release = Handout.verified(present(file.log(), "the coordinator's log record"), ring);
-    requireRecordOf(release);
+    Handout handout = Handout.verified(present(file.log(), "the coordinator's log record"), ring);
+    requireRecordOf(handout);
     requireAllowed(asked);
     if (file.signers().isEmpty()) {
       throw EvidenceFile.missing("the list of partial signatures");
     }
-    Instant then = release.judged(asked);
+    Instant then = handout.judged(asked);
     request.requireValidAt(then);
     request.requireRequesterIn(ring);
     Optional<Use> use = use();
@@ -253,10 +253,10 @@ public final class EvidenceCheck {
                         mandate,
                         then))
             : approvers(attempt.devices(), List.of(asked), mandate, then);
-    release.requireOf(
+    handout.requireOf(
         request, file.attempt(), attempt.devices().stream().map(Ring.Party::name).toList());
     if (approvalOnly) {
-      return found(asked, approvers, release, mandate, null);
+      return found(asked, approvers, handout, mandate, null);
     }
     Signature made;
     if (slice.isPresent()) {
@@ -271,16 +271,16 @@ public final class EvidenceCheck {
       throw new EvidenceException("signature:other", "the evidence is for a different signature");
     }
     // For a slice, the log has the hash of all signatures together.
-    if (slice.isEmpty() && !result.sha256().hex().equals(release.signature())) {
+    if (slice.isEmpty() && !result.sha256().hex().equals(handout.signature())) {
       throw new EvidenceException("log:released", "the coordinator logged another signature");
     }
-    return found(asked, approvers, release, mandate, made);
+    return found(asked, approvers, handout, mandate, made);
   }
 
   private EvidenceReport found(
       SigningRequest asked,
       Map<String, List<Approver>> approvers,
-      Handout release,
+      Handout handout,
       Optional<Mandate> mandate,
       @Nullable Signature made) {
     List<Findings.Device> devices = new ArrayList<>();
@@ -295,8 +295,8 @@ public final class EvidenceCheck {
             asked,
             mode(asked),
             devices,
-            release.coordinator(),
-            release.at(),
+            handout.coordinator(),
+            handout.at(),
             made);
     return new EvidenceReport(
         findings,
@@ -338,18 +338,18 @@ public final class EvidenceCheck {
   }
 
   /**
-   * Requires exactly the configuration under which the signature was released. A later one may
+   * Requires exactly the configuration under which the signature was handed out. A later one may
    * revoke a party that was trusted then, and an earlier one may trust a revoked party.
    */
-  private void requireRecordOf(Handout release) {
-    if (ring.sequence() < release.ringRecord()) {
+  private void requireRecordOf(Handout handout) {
+    if (ring.sequence() < handout.ringRecord()) {
       throw EvidenceFile.missing("record " + (ring.sequence() + 1) + " of the ring");
     }
-    if (ring.sequence() > release.ringRecord()) {
+    if (ring.sequence() > handout.ringRecord()) {
       throw new EvidenceException(
           "log:record",
           "it was signed under record %d of the ring, but the file has records up to %d"
-              .formatted(release.ringRecord(), ring.sequence()));
+              .formatted(handout.ringRecord(), ring.sequence()));
     }
   }
 

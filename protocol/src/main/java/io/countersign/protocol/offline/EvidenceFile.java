@@ -31,7 +31,7 @@ import java.util.Optional;
  * @param mode {@code parallel} or {@code serial}
  * @param row row of the perfect hash family, from 0; 0 if the sharing has no rows
  * @param signers the devices, in signing order
- * @param log the coordinator's {@link LineStatement} that it logged the release
+ * @param log the coordinator's {@link LineStatement} that it logged the handout
  */
 @ReadsUpTo(EvidenceFile.OF_SLICE)
 public record EvidenceFile(

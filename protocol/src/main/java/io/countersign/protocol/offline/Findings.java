@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param request the signing request
  * @param mode {@code parallel} or {@code serial}
  * @param devices in signing order
- * @param coordinator the coordinator that logged the release
- * @param at the time of release, by that coordinator's clock
+ * @param coordinator the coordinator that logged the handout
+ * @param at the time of the handout, by that coordinator's clock
  * @param signature the RSA signature combined from the partial signatures; null for an unwrap
  *     request, and for one with a seal
  */

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The log entry, of kind {@link #KIND}, that a coordinator writes before it releases a signature.
+ * The log entry, of kind {@link #KIND}, that a coordinator writes before it hands out a signature.
  *
  * @param coordinator name of the coordinator
  * @param at when it checked and committed the signature, by its clock
@@ -64,10 +64,10 @@ public record Handout(
   }
 
   /**
-   * Verifies a coordinator's {@link LineStatement} and parses the release in it.
+   * Verifies a coordinator's {@link LineStatement} and parses the handout in it.
    *
    * @throws EvidenceException {@code log:signature}, {@code log:revoked}, or {@code log} if the
-   *     line is not a release
+   *     line is not a handout
    */
   static Handout verified(String statement, Ring ring) {
     return VERIFIED.of(new Stated(statement, ring, ring.sequence()));
@@ -107,7 +107,7 @@ public record Handout(
   }
 
   /**
-   * Requires that this release matches the request, attempt and signers.
+   * Requires that this handout matches the request, attempt and signers.
    *
    * @throws EvidenceException {@code log:request} for another request or attempt, {@code
    *     log:devices} for other devices or another order
@@ -127,7 +127,7 @@ public record Handout(
 
   /**
    * Returns the signing time to use for validity checks. Devices check validity just before the
-   * coordinator logs, and by other clocks, so a release within the clock skew after expiry counts
+   * coordinator logs, and by other clocks, so a handout within the clock skew after expiry counts
    * as on time.
    */
   Instant judged(SigningRequest asked) {

@@ -109,8 +109,8 @@ public final class Combiner {
    * Derives the signature from the last hop of a serial attempt.
    *
    * @param hops all t hops in order, with identity signatures verified by the caller
-   * @return the signature, or the last device as culprit, since an honest last device releases only
-   *     the correct value
+   * @return the signature, or the last device as culprit, since an honest last device hands out
+   *     only the correct value
    * @throws CheckFailed {@code header:*}, {@code hop:devices}, {@code hop:input}
    */
   public CombineResult finish(SessionHeader header, EncodedMessage em, List<Hop> hops) {

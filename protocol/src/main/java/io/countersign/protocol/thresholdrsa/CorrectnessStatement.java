@@ -106,7 +106,7 @@ record CorrectnessStatement(
     return verified(make(share, octets -> nonces.draw(share, octets)));
   }
 
-  /** Creates a proof, which must not be released until it has been verified. */
+  /** Creates a proof, which must not be handed out until it has been verified. */
   ProofOfCorrectness make(SecretInteger share, Function<byte[], NoncePool.Drawn> nonces) {
     int responseBits = shareBits + ProofOfCorrectness.SLACK_BITS;
     Enc encoding = encoding();

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Computes a device's hop in serial mode. It never releases a power of an unchecked input: a middle
- * hop verifies every earlier proof starting from u, and the last hop releases its result y only if
- * {@code y^e = u} (the release check).
+ * Computes a device's hop in serial mode. It never hands out a power of an unchecked input: a
+ * middle hop verifies every earlier proof starting from u, and the last hop hands out its result y
+ * only if {@code y^e = u} (the release check).
  *
  * <p>It does not verify identity signatures, approvals or votes. The device's core does that before
  * calling it (I2).
@@ -106,12 +106,12 @@ public final class SerialSigner {
     // Release check: b -> b^(ae) permutes the group, so only the correct yIn passes.
     BigInteger e = BigInteger.valueOf(record.publicExponent());
     if (!share.group().pow(y, e).equals(chain.base())) {
-      throw release(chain);
+      throw failedLastHop(chain);
     }
     return new Hop(position, share.device(), yIn, y, Optional.empty());
   }
 
-  private static CheckFailed release(HopChain chain) {
+  private static CheckFailed failedLastHop(HopChain chain) {
     List<Culprit> culprits = chain.blame().culprits();
     String detail = "y_t^e differs from u; the earlier proofs name " + culprits;
     return culprits.isEmpty()

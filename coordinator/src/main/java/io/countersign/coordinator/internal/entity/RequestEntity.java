@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * the events (I6), then carries out the effects and answers waiting clients.
  *
  * <p>A signature takes the other order, because a second attempt may give another. It is persisted
- * first, and then {@linkplain #release released}, which recovery repeats until the request has
+ * first, and then {@linkplain #handOut handed out}, which recovery repeats until the request has
  * ended.
  */
 final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEvent, RequestState> {
@@ -207,7 +207,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     if (stored.isUndecided()) {
       context.getSelf().tell(new RequestCommand.Begin());
     } else {
-      release(stored);
+      handOut(stored);
       shown.tell(stored, steps.progress(), steps.quorumView(stored));
       applyRecord(stored);
     }
@@ -428,13 +428,13 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
    * Logs a committed signature, if there is one, stores its certificate or CRL, and ends the
    * request. Other messages wait meanwhile, so nobody is told that a later refusal was taken.
    */
-  private void release(RequestState stored) {
+  private void handOut(RequestState stored) {
     if (stored.combined().isPresent()) {
       await(
-          authority.thenRecord(log(List.of(AuditEntries.release(stored))), stored),
+          authority.thenRecord(log(List.of(AuditEntries.handout(stored))), stored),
           records -> {
             String line = records.getFirst().line();
-            return take(stored, new RequestInput.Released(line, parts.evidence().statement(line)));
+            return take(stored, new RequestInput.HandedOut(line, parts.evidence().statement(line)));
           });
     }
   }
@@ -479,7 +479,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
           shown.keepProhibition(after);
           effects.run(authority.pass(after, step.effects()));
           if (after.combined().isPresent()) {
-            release(after);
+            handOut(after);
           } else {
             answers.after(after, step);
           }

@@ -60,7 +60,7 @@ final class RequestPublisher {
 
   private Optional<RequestView> shown = Optional.empty();
   private RequestState shownOf = RequestState.EMPTY;
-  private Optional<VerifiedSignature> released = Optional.empty();
+  private Optional<VerifiedSignature> handedOut = Optional.empty();
   private List<Signature> verified = List.of();
   private Optional<Instant> nextReminder = Optional.empty();
 
@@ -254,8 +254,8 @@ final class RequestPublisher {
 
   CoordinatorCommand.Found found(
       RequestState stored, TransientState progress, QuorumView quorumView) {
-    if (released.isEmpty() && stored.signature().isPresent()) {
-      released =
+    if (handedOut.isEmpty() && stored.signature().isPresent()) {
+      handedOut =
           Optional.of(
               parts
                   .verifier()
@@ -270,7 +270,7 @@ final class RequestPublisher {
         shown.filter(RequestView::over).orElseGet(() -> views.of(stored, progress, quorumView));
     return new CoordinatorCommand.Found(
         view,
-        released,
+        handedOut,
         resolved.signed(),
         stored.isOpen() || stored.isMandate() ? resolved.content() : Optional.empty());
   }

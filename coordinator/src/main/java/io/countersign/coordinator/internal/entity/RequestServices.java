@@ -79,7 +79,7 @@ public record RequestServices(
             .anyMatch(one -> ResolvedRequest.concerns(one, key, requester, ring));
   }
 
-  /** Verifies a stored signature before it is released, unless it is among the verified (I4). */
+  /** Verifies a stored signature before it is handed out, unless it is among the verified (I4). */
   @FunctionalInterface
   public interface Verifier {
     VerifiedSignature verify(

@@ -28,8 +28,8 @@ public final class AuditEntries {
   /** Entry kind: the coordinator found a device's value to be wrong. */
   static final String CULPRIT = "culprit-found";
 
-  /** Entry kind: a committed signature is about to be released. */
-  static final String RELEASED = Handout.KIND;
+  /** Entry kind: a committed signature is about to be handed out. */
+  static final String HANDED_OUT = Handout.KIND;
 
   /** Entry kind: a request will not be signed. */
   static final String REFUSED = "request-refused";
@@ -81,17 +81,17 @@ public final class AuditEntries {
   }
 
   /**
-   * Returns the entry that releases a committed signature. It follows from the journal alone, so
-   * every coordinator that repeats it after a crash logs the same.
+   * Returns the entry for the handout of a committed signature. It follows from the journal alone,
+   * so every coordinator that repeats it after a crash logs the same.
    */
-  public static LogEntry release(RequestState committed) {
+  public static LogEntry handout(RequestState committed) {
     RequestEvent.Combined made = committed.combined().orElseThrow();
     List<String> devices = names(committed.last().orElseThrow().order(), committed.resolved());
     Map<String, Object> body =
         Handout.body(made.attempt(), devices, made.signature(), made.ringRecord());
     body.put(Handout.COMBINED, made.at());
     body.put(Refusals.FIELD, made.refused());
-    return entry(RELEASED, committed.resolved(), body);
+    return entry(HANDED_OUT, committed.resolved(), body);
   }
 
   private static void add(List<LogEntry> entries, RequestEvent event, ResolvedRequest resolved) {

@@ -139,7 +139,7 @@ public sealed interface RequestEvent {
    *
    * @param partials the values of a parallel attempt; otherwise empty
    * @param hops the values of a serial attempt, in order; otherwise empty
-   * @param line the audit log line of the release, without line feed; empty in version 1
+   * @param line the audit log line of the handout, without line feed; empty in version 1
    * @param statement the {@link io.countersign.protocol.offline.LineStatement} of the coordinator
    *     that logged the line; empty in versions 1 and 2, when a ring had only one coordinator
    */

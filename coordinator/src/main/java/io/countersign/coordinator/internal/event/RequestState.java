@@ -33,7 +33,7 @@ import java.util.TreeMap;
  * @param last the last attempt planned
  * @param running whether the last attempt is still running
  * @param excluded reason by device index, for devices that this request never uses again
- * @param combined the committed signature, while its release is unfinished
+ * @param combined the committed signature, while its handout is unfinished
  * @param ending the event that ended it
  */
 public record RequestState(
@@ -343,7 +343,7 @@ public record RequestState(
     return veto().map(RequestEvent.Dissented::evidence).or(mandate::end);
   }
 
-  /** Returns the signature, once it is released. */
+  /** Returns the signature, once it is handed out. */
   public Optional<Octets> signature() {
     return ending
         .filter(RequestEvent.Signed.class::isInstance)

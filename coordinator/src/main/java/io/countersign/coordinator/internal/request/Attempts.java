@@ -250,11 +250,11 @@ final class Attempts {
     RequestEvent.AttemptPlanned plan = plan(step.stored());
     Octets id = step.resolved().id();
     Phase phase = step.progress().phase();
-    if (phase instanceof Phase.Releasing p) {
-      var release = new DeviceProtocol.SignPartially(id, plan.attempt(), plan.header(), p.votes());
+    if (phase instanceof Phase.HandingOut p) {
+      var sign = new DeviceProtocol.SignPartially(id, plan.attempt(), plan.header(), p.votes());
       return step.resolved().isUnwrap()
-          ? new DeviceProtocol.DecryptPartially(release, step.resolved().content().orElseThrow())
-          : release;
+          ? new DeviceProtocol.DecryptPartially(sign, step.resolved().content().orElseThrow())
+          : sign;
     }
     if (phase instanceof Phase.Chaining p) {
       return new DeviceProtocol.SignHop(id, plan.attempt(), plan.header(), p.votes(), p.hops());

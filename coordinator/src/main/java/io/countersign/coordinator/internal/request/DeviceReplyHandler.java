@@ -115,7 +115,7 @@ final class DeviceReplyHandler {
     }
     List<Vote> votes = Attempts.inOrder(next.votes());
     if (step.resolved().headerMode() == SigningMode.PARALLEL) {
-      ParallelRound.release(step, votes);
+      ParallelRound.askForPartials(step, votes);
     } else {
       SerialRound.next(step, votes, List.of());
     }
@@ -135,8 +135,8 @@ final class DeviceReplyHandler {
       Proofs.withoutProof(step, device);
       return;
     }
-    if (phase instanceof Phase.Releasing releasing && refusal.check().equals("vote:commitment")) {
-      for (Vote vote : releasing.votes()) {
+    if (phase instanceof Phase.HandingOut handingOut && refusal.check().equals("vote:commitment")) {
+      for (Vote vote : handingOut.votes()) {
         if (!Contributions.hasValidPoints(vote.signature())) {
           Attempts.failBecauseOf(step, vote.device(), refusal.check());
           return;

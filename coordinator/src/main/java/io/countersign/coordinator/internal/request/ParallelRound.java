@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 final class ParallelRound {
   private ParallelRound() {}
 
-  static void release(TransitionBuilder step, List<Vote> votes) {
+  static void askForPartials(TransitionBuilder step, List<Vote> votes) {
     askNext(step, votes, Map.of());
   }
 
@@ -43,7 +43,7 @@ final class ParallelRound {
             : plan.signers();
     Attempts.ask(
         step,
-        new Phase.Releasing(
+        new Phase.HandingOut(
             votes,
             Attempts.all(
                 step, asked, step.limits().partialDeadline().plus(SliceRound.computingTime(step))),
@@ -63,7 +63,7 @@ final class ParallelRound {
    */
   static void onPartial(
       TransitionBuilder step, int device, PartiallySigned message, boolean passedOn) {
-    if (!(step.progress().phase() instanceof Phase.Releasing phase)) {
+    if (!(step.progress().phase() instanceof Phase.HandingOut phase)) {
       return;
     }
     RequestEvent.Partial partial =
@@ -90,8 +90,8 @@ final class ParallelRound {
       Attempts.failBecauseOf(step, device, "partial:two");
       return;
     }
-    Phase.Releasing next =
-        new Phase.Releasing(
+    Phase.HandingOut next =
+        new Phase.HandingOut(
             phase.votes(),
             With.out(phase.waiting(), device),
             With.entry(phase.partials(), device, partial));
@@ -107,7 +107,7 @@ final class ParallelRound {
   }
 
   private static Octets signedBytes(
-      TransitionBuilder step, Phase.Releasing phase, RequestEvent.Partial partial) {
+      TransitionBuilder step, Phase.HandingOut phase, RequestEvent.Partial partial) {
     HeaderHash header = Attempts.header(step).hash();
     if (step.resolved().slice().isPresent()) {
       return Contributions.receipt(
@@ -142,7 +142,7 @@ final class ParallelRound {
     return new SealedPartials(plan.attempt(), plan.keyId(), plan.row(), parts).encode();
   }
 
-  private static void combine(TransitionBuilder step, Phase.Releasing phase) {
+  private static void combine(TransitionBuilder step, Phase.HandingOut phase) {
     List<RequestEvent.Partial> partials =
         phase.partials().values().stream()
             .sorted(Comparator.comparingInt(RequestEvent.Partial::device))

@@ -40,10 +40,10 @@ public sealed interface Phase {
   }
 
   /** Every signer was asked for its partial signature. */
-  record Releasing(
+  record HandingOut(
       List<Vote> votes, Map<Integer, Pending> waiting, Map<Integer, RequestEvent.Partial> partials)
       implements Phase {
-    public Releasing {
+    public HandingOut {
       votes = List.copyOf(votes);
       waiting = Map.copyOf(waiting);
       partials = Map.copyOf(partials);
@@ -51,7 +51,7 @@ public sealed interface Phase {
 
     @Override
     public Phase waitingFor(Map<Integer, Pending> others) {
-      return new Releasing(votes, others, partials);
+      return new HandingOut(votes, others, partials);
     }
   }
 

@@ -90,7 +90,7 @@ final class Quorums {
   }
 
   /**
-   * Verifies the signers' approvals once more before a release, and stores only those that count
+   * Verifies the signers' approvals once more before a handout, and stores only those that count
    * now: the evidence is judged by the current record, which may be newer than the votes.
    *
    * @return false if a signer no longer has its quorum

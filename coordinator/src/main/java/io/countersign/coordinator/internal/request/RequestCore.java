@@ -19,7 +19,7 @@ import java.util.Optional;
  * events, effects)}. No effect is carried out before the events of its step are stored and synced.
  *
  * <p>Transitions. A request is <em>collecting</em> or <em>waiting</em> while no attempt runs; a
- * running attempt is <em>voting</em>, then <em>releasing</em> (parallel) or <em>chaining</em>
+ * running attempt is <em>voting</em>, then <em>handing out</em> (parallel) or <em>chaining</em>
  * (serial), then <em>combining</em>, and after a failure there <em>proving</em> and
  * <em>blaming</em>.
  *
@@ -35,7 +35,7 @@ import java.util.Optional;
  *   8    collecting  decline, too few quorums           refused       AgentDeclined, Failed
  *   9    waiting     tick, t devices are there again    voting        AttemptPlanned; Prepare to t
  *  10    voting      vote                               voting        nothing
- *  11    voting      last vote, parallel                releasing     SignPartially to t
+ *  11    voting      last vote, parallel                handing out   SignPartially to t
  *  12    voting      last vote, serial                  chaining      SignHop to the first
  *  13    voting      vote, signature wrong              voting/wait   AttemptFailed (excluded), next plan
  *  14    asking      tick, half of a deadline           same          the question once more
@@ -47,9 +47,9 @@ import java.util.Optional;
  *                    few approvals; after its vote
  *                    anything else
  *  19    voting      refused: bad request, policy       voting/wait   AttemptFailed (excluded), next plan
- *  20    releasing   partial signature                  releasing     nothing
- *  21    releasing   last partial signature             combining     combine
- *  22    releasing   wrong length, wrong signature,     voting/wait   AttemptFailed (excluded), next plan
+ *  20    handing out partial signature                  handing out   nothing
+ *  21    handing out last partial signature             combining     combine
+ *  22    handing out wrong length, wrong signature,     voting/wait   AttemptFailed (excluded), next plan
  *                    a second value
  *  23    chaining    hop                                chaining      SignHop to the next
  *  24    chaining    last hop                           combining     finish
@@ -109,11 +109,11 @@ import java.util.Optional;
  *  67    committed   anything else                      same          nothing
  * </pre>
  *
- * <p>"Any open" does not include committed. "Asking" is voting, releasing, chaining or proving; in
- * proving, lines 15, 17 and 18 are line 30, and lines 47 and 48 do not apply. Nor do they apply to
- * a slice, whose commitments are checked only when a signer objects to one: line 18 then excludes
- * its voter. Exclusion is permanent. After any other failure a device is avoided until it answers a
- * probe and its backoff is over.
+ * <p>"Any open" does not include committed. "Asking" is voting, handing out, chaining or proving;
+ * in proving, lines 15, 17 and 18 are line 30, and lines 47 and 48 do not apply. Nor do they apply
+ * to a slice, whose commitments are checked only when a signer objects to one: line 18 then
+ * excludes its voter. Exclusion is permanent. After any other failure a device is avoided until it
+ * answers a probe and its backoff is over.
  */
 public final class RequestCore {
   static final String CANCELLED = "its requester cancelled it";
@@ -182,8 +182,8 @@ public final class RequestCore {
               submitted.request().jws().text(), submitted.content().orElse(null), step.seconds()));
       Quorums.enclosed(step, submitted.approvals());
       submitted.under().ifPresent(under -> Uses.onAccepted(step, under));
-    } else if (input instanceof RequestInput.Released released) {
-      stored.combined().ifPresent(_ -> onReleased(step, released));
+    } else if (input instanceof RequestInput.HandedOut handedOut) {
+      stored.combined().ifPresent(_ -> onHandedOut(step, handedOut));
     } else if (step.isOpen()) {
       take(step, input);
     }
@@ -206,7 +206,7 @@ public final class RequestCore {
         step.isOpen() ? Optional.of(wake(step)) : Optional.empty());
   }
 
-  private static void onReleased(TransitionBuilder step, RequestInput.Released logged) {
+  private static void onHandedOut(TransitionBuilder step, RequestInput.HandedOut logged) {
     RequestEvent.Combined made = step.stored().combined().orElseThrow();
     step.stored()
         .ringRecord(made.signature())

@@ -83,7 +83,7 @@ public sealed interface RequestInput {
    * @param line of the audit log
    * @param statement the coordinator's, that it logged this line
    */
-  record Released(String line, String statement) implements RequestInput {}
+  record HandedOut(String line, String statement) implements RequestInput {}
 
   /** Time passed, or the ring's health changed. */
   record Tick() implements RequestInput {}

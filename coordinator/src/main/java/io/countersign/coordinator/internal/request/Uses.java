@@ -61,7 +61,7 @@ final class Uses {
   }
 
   /**
-   * Verifies the mandate's approvals at the signers once more before a release, and stores them as
+   * Verifies the mandate's approvals at the signers once more before a handout, and stores them as
    * this request's evidence.
    *
    * @return false if a signer no longer has its quorum

@@ -100,7 +100,7 @@ class AuditEntriesTest {
 
     assertThat(records(made)).isEmpty();
     assertThat(
-            AuditEntries.release(accepted.apply(plan, RING.ring()).apply(made, RING.ring())).body())
+            AuditEntries.handout(accepted.apply(plan, RING.ring()).apply(made, RING.ring())).body())
         .isEqualTo(
             Map.of(
                 "attempt",

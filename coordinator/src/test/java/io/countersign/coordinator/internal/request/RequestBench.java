@@ -124,7 +124,7 @@ public final class RequestBench {
   /** Takes a step, and releases a signature that it commits, as the request's actor does. */
   RequestCore.Step feed(RequestInput input) {
     step(input);
-    return stored.combined().isPresent() ? step(new RequestInput.Released("", "")) : last;
+    return stored.combined().isPresent() ? step(new RequestInput.HandedOut("", "")) : last;
   }
 
   RequestCore.Step step(RequestInput input) {

@@ -751,7 +751,7 @@ class RequestCoreTest {
       bench.agree(3);
 
       assertThat(bench.plan().attempt()).isEqualTo(1);
-      assertThat(bench.progress.phase()).isInstanceOf(Phase.Releasing.class);
+      assertThat(bench.progress.phase()).isInstanceOf(Phase.HandingOut.class);
     }
 
     @Test
@@ -836,7 +836,7 @@ class RequestCoreTest {
   }
 
   @Nested
-  class Releasing {
+  class HandingOut {
     @Test
     void line20KeepsAPartialSignature() {
       RequestBench bench = RequestBench.releasing();
@@ -1005,7 +1005,7 @@ class RequestCoreTest {
         assertThat(bench.step(input).events()).isEmpty();
         assertThat(bench.last.effects()).isEmpty();
       }
-      bench.step(new RequestInput.Released("line", "statement"));
+      bench.step(new RequestInput.HandedOut("line", "statement"));
 
       assertThat((RequestEvent.Signed) bench.stored.ending().orElseThrow())
           .returns(made.signature(), RequestEvent.Signed::signature)

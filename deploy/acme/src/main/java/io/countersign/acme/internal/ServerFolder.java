@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * The directory of one ACME server: its secret, certificate and embedded storage. It is named after
  * the server's first key, and stays with the server's URL when that key is replaced.
  *
- * @param last empty until a server of this release has run here
+ * @param last empty until a server of this version has run here
  */
 record ServerFolder(Path path, Optional<Start> last) {
   private static final String FILE = "server.json";
@@ -48,7 +48,7 @@ record ServerFolder(Path path, Optional<Start> last) {
   /** Returns the directory for a server that starts. It need not exist. */
   static ServerFolder toServe(Path root, String key, String url) throws IOException {
     List<ServerFolder> all = all(root);
-    List<ServerFolder> earlier = all.stream().filter(ServerFolder::ranEarlierRelease).toList();
+    List<ServerFolder> earlier = all.stream().filter(ServerFolder::ranEarlierVersion).toList();
     return Stream.of(
             all.stream().filter(one -> one.isAt(url) && one.serves(key)),
             earlier.stream().filter(one -> one.isNamed(key)),
@@ -120,7 +120,7 @@ record ServerFolder(Path path, Optional<Start> last) {
     return last.filter(start -> start.key().equals(key)).isPresent();
   }
 
-  private boolean ranEarlierRelease() {
+  private boolean ranEarlierVersion() {
     return last.isEmpty() && (Files.exists(path.resolve(MARK)) || ranOnFiles());
   }
 
@@ -137,7 +137,7 @@ record ServerFolder(Path path, Optional<Start> last) {
     return last.map(Start::key).orElse(name());
   }
 
-  /** Returns the domain that release 0.3.0 gave to the server's first key, which may be deleted. */
+  /** Returns the domain that version 0.3.0 gave to the server's first key, which may be deleted. */
   String domain(Ring ring) {
     return last.map(Start::domain)
         .orElseGet(() -> "acme:" + ring.key(name()).map(Ring.KeySet::serial).orElse(name()));

@@ -117,7 +117,7 @@ public final class Judge {
         .noneMatch(line -> line.body().textOr("key").equals(RingFacts.ADMIN_KEY))) {
       add(Kind.UNRECORDED, asked, UNASKED);
     } else {
-      checkReleases(asked);
+      checkHandouts(asked);
       checkVotes(asked);
     }
   }
@@ -136,7 +136,7 @@ public final class Judge {
     if (new HashSet<>(asked.answers).size() > 1) {
       add(Kind.DIFFERING, asked, "signatures " + new HashSet<>(asked.answers));
     }
-    checkReleases(asked);
+    checkHandouts(asked);
     checkVotes(asked);
     OpenSsl openssl = new OpenSsl(publicKey(asked.key));
     for (String answer : new HashSet<>(asked.answers)) {
@@ -164,18 +164,18 @@ public final class Judge {
     }
   }
 
-  private void checkReleases(RequestHistory asked) throws IOException {
-    Set<String> released = new HashSet<>();
-    for (LogLine release : logs.about(asked.id, "signature-released")) {
-      released.add(slices.signature(asked, release));
-      slices.check(asked, release, findings);
-      quorums.check(asked, release, findings);
+  private void checkHandouts(RequestHistory asked) throws IOException {
+    Set<String> handedOut = new HashSet<>();
+    for (LogLine handout : logs.about(asked.id, "signature-released")) {
+      handedOut.add(slices.signature(asked, handout));
+      slices.check(asked, handout, findings);
+      quorums.check(asked, handout, findings);
     }
-    if (released.size() > 1) {
-      add(Kind.DUPLICATE, asked, "coordinators released signatures " + released);
+    if (handedOut.size() > 1) {
+      add(Kind.DUPLICATE, asked, "coordinators released signatures " + handedOut);
     }
     for (String answer : new HashSet<>(asked.answers)) {
-      if (!released.contains(answer)) {
+      if (!handedOut.contains(answer)) {
         add(Kind.UNRECORDED, asked, "signature " + answer + " was returned, but no log records it");
       }
     }

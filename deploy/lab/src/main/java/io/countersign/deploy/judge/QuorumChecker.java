@@ -93,16 +93,16 @@ final class QuorumChecker {
             && (card.isEmpty() || card.equals(Crypto.serial(agent.card())));
   }
 
-  /** Checks that each device behind a released signature logged valid approvals from its quorum. */
-  void check(RequestHistory asked, LogLine release, List<Finding> findings) {
+  /** Checks that each device behind a handout logged valid approvals from its quorum. */
+  void check(RequestHistory asked, LogLine handout, List<Finding> findings) {
     String key = asked.key;
-    long attempt = release.body().number("attempt");
-    Set<String> devices = new HashSet<>(release.body().texts("devices"));
+    long attempt = handout.body().number("attempt");
+    Set<String> devices = new HashSet<>(handout.body().texts("devices"));
     if (devices.isEmpty()) {
       findings.add(new Finding(Kind.UNQUORATE, asked.id, "signed by no device"));
     }
     for (String device : devices) {
-      Optional<LogLine> vote = logs.first(release.request(), attempt, device, "vote");
+      Optional<LogLine> vote = logs.first(handout.request(), attempt, device, "vote");
       if (vote.isEmpty()) {
         findings.add(
             new Finding(
@@ -120,7 +120,7 @@ final class QuorumChecker {
                     .formatted(devices, vote.get().record())));
       }
       LogLine use =
-          logs.first(release.request(), attempt, device, "release", "hop-start").orElse(vote.get());
+          logs.first(handout.request(), attempt, device, "release", "hop-start").orElse(vote.get());
       checkVote(asked, key, vote.get(), use.record(), findings);
       // The entries of a slice share their votes.
       mandates.check(vote.get()).filter(one -> !findings.contains(one)).ifPresent(findings::add);

@@ -32,33 +32,33 @@ final class Slices {
   }
 
   /**
-   * Returns the hash of the signature that a release gave to a request. For a slice the log has
+   * Returns the hash of the signature that a handout gave to a request. For a slice the log has
    * only one hash, of all signatures in order, so they are put together from the clients' answers.
    */
-  String signature(RequestHistory asked, LogLine release) throws IOException {
-    String logged = release.body().text("signature");
-    if (release.request().equals(asked.id)) {
+  String signature(RequestHistory asked, LogLine handout) throws IOException {
+    String logged = handout.body().text("signature");
+    if (handout.request().equals(asked.id)) {
       return logged;
     }
-    if (!received.containsKey(release.request())) {
+    if (!received.containsKey(handout.request())) {
       ByteArrayOutputStream all = new ByteArrayOutputStream();
-      for (SliceLine line : logs.entriesOf(release.request())) {
+      for (SliceLine line : logs.entriesOf(handout.request())) {
         RequestHistory entry = history.requests.get(line.id());
         if (entry != null && !entry.answers.isEmpty()) {
           all.write(
               Files.readAllBytes(folder.resolve("signatures").resolve(entry.answers.getFirst())));
         }
       }
-      received.put(release.request(), Crypto.sha256(all.toByteArray()));
+      received.put(handout.request(), Crypto.sha256(all.toByteArray()));
     }
-    return logged.equals(received.get(release.request())) && !asked.answers.isEmpty()
+    return logged.equals(received.get(handout.request())) && !asked.answers.isEmpty()
         ? asked.answers.getFirst()
         : "a part of " + logged;
   }
 
   /** Checks that each signer of a slice logged an entry, with its document, before signing it. */
-  void check(RequestHistory asked, LogLine release, List<Finding> findings) throws IOException {
-    List<SliceLine> lines = logs.entriesOf(release.request());
+  void check(RequestHistory asked, LogLine handout, List<Finding> findings) throws IOException {
+    List<SliceLine> lines = logs.entriesOf(handout.request());
     if (lines.isEmpty()) {
       return;
     }
@@ -67,13 +67,13 @@ final class Slices {
     if (lines.stream().noneMatch(one -> one.id().equals(asked.id) && one.digest().equals(digest))) {
       findings.add(new Finding(Kind.UNQUORATE, asked.id, "its slice lists another document"));
     }
-    long attempt = release.body().number("attempt");
+    long attempt = handout.body().number("attempt");
     List<String> ids = lines.stream().map(SliceLine::id).toList();
-    for (String device : release.body().texts("devices")) {
+    for (String device : handout.body().texts("devices")) {
       boolean logged =
-          logs.first(release.request(), attempt, device, "vote")
+          logs.first(handout.request(), attempt, device, "vote")
               .filter(vote -> SliceLine.allIn(vote).equals(lines))
-              .flatMap(_ -> logs.first(release.request(), attempt, device, "release"))
+              .flatMap(_ -> logs.first(handout.request(), attempt, device, "release"))
               .filter(use -> use.body().has("entries") && use.body().texts("entries").equals(ids))
               .isPresent();
       if (!logged) {

@@ -123,7 +123,7 @@ final class Requester {
     if (!(reply instanceof CoordinatorCommand.Found found)) {
       throw new AssertionError("request " + id + " was accepted, but the answer now is " + reply);
     }
-    Optional<Octets> signature = found.signature().map(released -> released.octets());
+    Optional<Octets> signature = found.signature().map(verified -> verified.octets());
     if (signature.isPresent() && !item.isSignedBy(keys.publicKey(), signature.get())) {
       throw new AssertionError("the signature of request " + id + " does not verify");
     }

@@ -78,7 +78,7 @@ public interface ShareInventory {
     throw new RefusalException(Refusal.Code.NOT_READY, "share", "this device keeps no nonces");
   }
 
-  /** Ties those nonces to the votes of a release, and refuses any other votes from then on. */
+  /** Ties those nonces to the votes of a handout, and refuses any other votes from then on. */
   default void bind(Octets request, HeaderHash header, List<DeviceProtocol.Vote> votes) {}
 
   /** Returns the person, time and reason, if the site's operator has paused this device. */

@@ -91,15 +91,15 @@ final class CrlSigning {
 
   /**
    * Checks and logs the CRL of an attempt whose share is about to be used for the first time. If
-   * the release is then refused, this step is dropped with it.
+   * the handout is then refused, this step is dropped with it.
    *
    * @throws io.countersign.protocol.evidence.EvidenceException {@code ca:behind}
    * @throws RefusalException {@code attempt:retired} if the CRL is no longer in memory
    */
-  static Step beforeRelease(Step step, AttemptCheck.Known attempt) {
+  static Step beforeHandout(Step step, AttemptCheck.Known attempt) {
     AttemptLedger ledger = step.state().ledger();
     if (!isCrl(ledger.request(attempt.request()).orElseThrow().request())
-        || attempt.attempt().released()
+        || attempt.attempt().handedOut()
         || attempt.attempt().place().isPresent()) {
       return step;
     }

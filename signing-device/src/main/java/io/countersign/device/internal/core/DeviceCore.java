@@ -67,11 +67,11 @@ import org.jspecify.annotations.Nullable;
  *   message        condition                  result
  *   Prepare        all checks pass            log the vote, send Voted
  *   PrepareUse     the same, and it fits      the same; the vote binds a grant's slot
- *   SignPartially  voted, all t votes         log the release, compute, send PartiallySigned
+ *   SignPartially  voted, all t votes         log the handout, compute, send PartiallySigned
  *   DecryptPartially  the same, to unwrap     the same; the value is sealed to the requester
  *   SignHop        voted, all t votes, hops   log hop-start, compute, log hop-answer, send HopSigned
- *   Prove          released                   compute, log the proof, send Proved
- *   ProveEntry     released, in a slice       as for Prove
+ *   Prove          handed out                 compute, log the proof, send Proved
+ *   ProveEntry     handed out, in a slice     as for Prove
  *   ProveHop       hop sent without a proof   as for Prove
  *   any of these   repeated                   send the same answer
  *   any of these   a check fails              log a notice, send Refused; no other change
@@ -229,9 +229,9 @@ public final class DeviceCore {
       return vote(step, from, under.prepare(), Optional.of(under.use()), received.now());
     }
     if (message instanceof SignPartially sign) {
-      Step released = partials.release(step, from, sign, received.now());
+      Step handedOut = partials.handOut(step, from, sign, received.now());
       holdings.bind(sign.request(), new HeaderHash(sign.header()), sign.votes());
-      return released;
+      return handedOut;
     }
     if (message instanceof DeviceProtocol.DecryptPartially decrypt) {
       return partials.decrypt(step, from, decrypt, received.now());

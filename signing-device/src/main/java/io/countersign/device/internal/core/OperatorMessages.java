@@ -83,7 +83,7 @@ public final class OperatorMessages {
     if (act instanceof Voted voted) {
       return "voted, " + voted.plan().mode() + ", signers " + voted.plan().signers();
     }
-    if (act instanceof DeviceEvent.Released) {
+    if (act instanceof DeviceEvent.HandedOut) {
       return "releases its partial signature";
     }
     if (act instanceof HopStarted started) {

@@ -2,7 +2,7 @@ package io.countersign.device.internal.core;
 
 import io.countersign.device.internal.core.AttemptCheck.Known;
 import io.countersign.device.internal.ledger.AttemptLedger;
-import io.countersign.device.internal.ledger.DeviceEvent.Released;
+import io.countersign.device.internal.ledger.DeviceEvent.HandedOut;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.Contributions;
@@ -37,11 +37,11 @@ final class ParallelSigning {
   }
 
   /**
-   * Releases the partial signature if all t votes are valid. A repeat gets the same bytes: RSA
+   * Hands out the partial signature if all t votes are valid. A repeat gets the same bytes: RSA
    * computes them again, and FROST never does. If the request has a seal, the partial signature
    * leaves only under it.
    */
-  Step release(Step step, String from, SignPartially sign, Instant now) {
+  Step handOut(Step step, String from, SignPartially sign, Instant now) {
     Known known =
         attempts.require(
             step.state(), sign.request(), sign.attempt(), sign.header(), SigningMode.PARALLEL, now);
@@ -55,7 +55,7 @@ final class ParallelSigning {
               known.header(),
               commitments(sign),
               known.seal().get().recipient());
-      return release(step, from, sign, known, sealed);
+      return handOut(step, from, sign, known, sealed);
     }
     Job job =
         switch (KeyType.of(known.key())) {
@@ -82,7 +82,7 @@ final class ParallelSigning {
                   known.header(),
                   commitments(sign));
         };
-    return release(step, from, sign, known, job);
+    return handOut(step, from, sign, known, job);
   }
 
   private static Map<Integer, Octets> commitments(SignPartially sign) {
@@ -92,7 +92,7 @@ final class ParallelSigning {
                 DeviceProtocol.Vote::device, vote -> Contributions.commitment(vote.signature())));
   }
 
-  /** Releases the sealed partial decryption of the capsule that the device voted for. */
+  /** Hands out the sealed partial decryption of the capsule that the device voted for. */
   Step decrypt(Step step, String from, DecryptPartially decrypt, Instant now) {
     AttemptLedger ledger = step.state().ledger();
     SignPartially sign = decrypt.release();
@@ -108,12 +108,12 @@ final class ParallelSigning {
             asked,
             UnwrapDocument.read(asked, decrypt.content()));
     votes.check(known.key(), known.attempt(), sign.votes(), 1);
-    return release(step, from, sign, known, job);
+    return handOut(step, from, sign, known, job);
   }
 
-  private Step release(Step step, String from, SignPartially sign, Known known, Job job) {
-    Released act =
-        new Released(
+  private Step handOut(Step step, String from, SignPartially sign, Known known, Job job) {
+    HandedOut act =
+        new HandedOut(
             known.request(),
             known.number(),
             known.attempt().header(),
@@ -123,14 +123,14 @@ final class ParallelSigning {
                 .toList(),
             known.entries().stream().map(entry -> entry.id().hex()).toList());
     return computations.begin(
-        CrlSigning.beforeRelease(step, known),
+        CrlSigning.beforeHandout(step, known),
         from,
         job,
-        known.attempt().released() ? Optional.empty() : Optional.of(act));
+        known.attempt().handedOut() ? Optional.empty() : Optional.of(act));
   }
 
   /**
-   * Sends or computes the proof of a partial signature that was already released.
+   * Sends or computes the proof of a partial signature that was already handed out.
    *
    * @param entry its index in a slice. An attempt has one proof, whichever entry a repeat names
    */
@@ -147,7 +147,7 @@ final class ParallelSigning {
       throw new RefusalException(
           Code.BAD_REQUEST, "prove:released", "the proof of a sealed part is only in that part");
     }
-    if (!known.attempt().released() || entry >= Math.max(1, known.entries().size())) {
+    if (!known.attempt().handedOut() || entry >= Math.max(1, known.entries().size())) {
       throw new RefusalException(
           Code.BAD_REQUEST, "prove:released", "this device released nothing in the attempt");
     }

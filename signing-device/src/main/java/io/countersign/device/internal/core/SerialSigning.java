@@ -147,7 +147,7 @@ final class SerialSigning {
             place.earlier(),
             sign.votes());
     return computations.begin(
-        CrlSigning.beforeRelease(step, known),
+        CrlSigning.beforeHandout(step, known),
         from,
         job,
         begun ? Optional.empty() : Optional.of(act));

@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * Verifies that all t signers have signed the header hash H with their identity keys. A device
- * releases nothing before that.
+ * hands out nothing before that.
  */
 final class VoteCheck {
   private final SessionHeaders sessions;

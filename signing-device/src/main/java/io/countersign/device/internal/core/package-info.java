@@ -15,7 +15,7 @@
  * io.countersign.device.internal.core.ComputationLimiter}. {@link
  * io.countersign.device.internal.core.EffectQueue} holds each effect back until the log entries
  * before it are durable (I7). {@link io.countersign.device.internal.core.PendingSlices} keeps a
- * slice's checked entries from the vote until the release.
+ * slice's checked entries from the vote until the handout.
  */
 @NullMarked
 package io.countersign.device.internal.core;

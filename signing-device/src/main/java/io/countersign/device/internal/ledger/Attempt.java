@@ -11,19 +11,19 @@ import java.util.Optional;
  * The ledger's state of one attempt that this device voted for. The state only moves forward:
  *
  * <pre>
- *   voted -> released -> proved                      parallel
+ *   voted -> handed out -> proved                    parallel
  *   voted -> hop begun -> hop answered (-> proved)   serial
  * </pre>
  *
  * @param basis the vote and the facts it was based on
- * @param released true once the partial signature may be computed and sent
+ * @param handedOut true once the partial signature may be computed and sent
  * @param place this device's position in the serial chain, once it has started its hop
  * @param hop the hop that was sent
  * @param proof the proof that was sent
  */
 public record Attempt(
     VoteBasis basis,
-    boolean released,
+    boolean handedOut,
     Optional<Place> place,
     Optional<Hop> hop,
     Optional<Octets> proof) {
@@ -70,18 +70,18 @@ public record Attempt(
   }
 
   public Attempt with(DeviceEvent.Act act) {
-    if (act instanceof DeviceEvent.Released) {
+    if (act instanceof DeviceEvent.HandedOut) {
       return new Attempt(basis, true, place, hop, proof);
     }
     if (act instanceof DeviceEvent.HopStarted started) {
       Place begun = new Place(started.position(), started.earlier());
-      return new Attempt(basis, released, Optional.of(begun), hop, proof);
+      return new Attempt(basis, handedOut, Optional.of(begun), hop, proof);
     }
     if (act instanceof DeviceEvent.HopAnswered answered) {
-      return new Attempt(basis, released, place, Optional.of(answered.hop()), proof);
+      return new Attempt(basis, handedOut, place, Optional.of(answered.hop()), proof);
     }
     if (act instanceof DeviceEvent.Proved proved) {
-      return new Attempt(basis, released, place, hop, Optional.of(proved.proof()));
+      return new Attempt(basis, handedOut, place, hop, Optional.of(proved.proof()));
     }
     if (act instanceof DeviceEvent.Voted
         || act instanceof DeviceEvent.Vetoed
@@ -119,11 +119,11 @@ public record Attempt(
 
   /** Returns true if the device has only voted. */
   boolean isIdle() {
-    return !released && place.isEmpty();
+    return !handedOut && place.isEmpty();
   }
 
-  /** Returns true if the device has released its partial signature or hop. */
-  boolean isReleased() {
-    return released || hop.isPresent();
+  /** Returns true if the device has handed out its partial signature or hop. */
+  boolean isHandedOut() {
+    return handedOut || hop.isPresent();
   }
 }

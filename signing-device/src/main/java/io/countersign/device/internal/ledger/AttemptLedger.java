@@ -244,7 +244,7 @@ public final class AttemptLedger {
                   .orElse(grants))
           .with(promise.voted(record, asked.dochash(), open.id(), asked.notAfter()));
     }
-    boolean gives = act instanceof DeviceEvent.Released || act instanceof DeviceEvent.HopStarted;
+    boolean gives = act instanceof DeviceEvent.HandedOut || act instanceof DeviceEvent.HopStarted;
     return request(act.request())
         .flatMap(open ->
             open.attempt(act.attempt())

@@ -15,14 +15,14 @@ import java.util.Set;
  * exceeds half of the devices, the signers of one record block any other, provided that no faulty
  * device signs both.
  *
- * <p>Liveness: a device releases a partial signature only while all voters are committed to the
+ * <p>Liveness: a device hands out a partial signature only while all voters are committed to the
  * same record. So enough devices always remain for the record that was committed to last.
  *
  * @param sequence the record's number, which never decreases; 0 before the first commitment
  * @param digest the record's digest
  * @param requests the requests for this record that the device voted for
  * @param until expiry of the commitment by vote, in epoch seconds
- * @param given true once a partial signature was released
+ * @param given true once a partial signature was handed out
  */
 public record ConfigCommitment(
     long sequence, Octets digest, Set<Octets> requests, long until, boolean given) {

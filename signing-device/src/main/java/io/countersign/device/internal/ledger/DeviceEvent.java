@@ -71,15 +71,15 @@ public sealed interface DeviceEvent {
   }
 
   /**
-   * The decision to release the partial signature.
+   * The decision to hand out the partial signature.
    *
    * @param votes the votes of all t signers, kept as evidence
    * @param entries the ids of a slice's entries, or none
    */
-  record Released(
+  record HandedOut(
       Octets request, int attempt, HeaderHash header, List<Vote> votes, List<String> entries)
       implements Act {
-    public Released {
+    public HandedOut {
       votes = List.copyOf(votes);
     }
   }
@@ -107,7 +107,7 @@ public sealed interface DeviceEvent {
   /** The device's hop, stored verbatim so that a repeated request gets the same bytes. */
   record HopAnswered(Octets request, int attempt, Hop hop) implements Act {}
 
-  /** The proof of a released partial signature, stored verbatim. */
+  /** The proof of a partial signature that was handed out, stored verbatim. */
   record Proved(Octets request, int attempt, Octets proof) implements Act {}
 
   /**

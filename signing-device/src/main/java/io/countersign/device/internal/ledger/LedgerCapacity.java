@@ -19,8 +19,8 @@ import java.util.Optional;
  *
  * <pre>
  *   attempt with a vote only              5 minutes after the vote
- *   request with a released result        whole, 5 minutes after its last vote
- *   started attempt, nothing released     only to make room for attempts of the same request
+ *   request with a result handed out      whole, 5 minutes after its last vote
+ *   started attempt, nothing handed out   only to make room for attempts of the same request
  *   attempt on a configuration record     only to make room for attempts of the same request
  * </pre>
  */
@@ -91,7 +91,7 @@ public final class LedgerCapacity {
     }
     OpenRequest left = request;
     if (request.retiredVotes() < AttemptLedger.RETIRED_PER_REQUEST_MAX) {
-      // Released attempts may be retired too, or one device that never signs could block the
+      // Attempts with a handout may be retired too, or one device that never signs could block the
       // request.
       Collection<Attempt> idle = request.idle(now.minus(IDLE));
       left = request.without(idle.isEmpty() ? request.old(now.minus(IDLE)) : idle);

@@ -72,14 +72,14 @@ public record OpenRequest(
     return IntStream.range(0, numbers.limit()).map(numbers::get);
   }
 
-  /** Returns true if this device released its result in at least one attempt. */
+  /** Returns true if this device handed out its result in at least one attempt. */
   boolean isFinished() {
-    return attempts.values().stream().anyMatch(Attempt::isReleased);
+    return attempts.values().stream().anyMatch(Attempt::isHandedOut);
   }
 
   /**
    * Returns the attempts that {@link LedgerCapacity} may retire, live or during replay. Attempts on
-   * a configuration record never qualify: if a release follows in the log, the device must know
+   * a configuration record never qualify: if a handout follows in the log, the device must know
    * which record it was for (I3).
    */
   public Collection<Attempt> over(Instant before) {

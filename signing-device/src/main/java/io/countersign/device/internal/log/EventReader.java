@@ -2,10 +2,10 @@ package io.countersign.device.internal.log;
 
 import io.countersign.device.internal.ledger.DeviceEvent;
 import io.countersign.device.internal.ledger.DeviceEvent.Act;
+import io.countersign.device.internal.ledger.DeviceEvent.HandedOut;
 import io.countersign.device.internal.ledger.DeviceEvent.HopAnswered;
 import io.countersign.device.internal.ledger.DeviceEvent.HopStarted;
 import io.countersign.device.internal.ledger.DeviceEvent.Proved;
-import io.countersign.device.internal.ledger.DeviceEvent.Released;
 import io.countersign.device.internal.ledger.DeviceEvent.Vetoed;
 import io.countersign.device.internal.ledger.DeviceEvent.Voted;
 import io.countersign.device.internal.ledger.Slot;
@@ -116,8 +116,8 @@ public final class EventReader {
     int attempt = number(record, "attempt");
     return switch (record.kind()) {
       case EventWriter.VOTE -> vote(record, request, attempt);
-      case EventWriter.RELEASE ->
-          new Released(
+      case EventWriter.HANDOUT ->
+          new HandedOut(
               request, attempt, header(record), votes(record.texts("votes")), entries(record));
       case EventWriter.HOP_START ->
           new HopStarted(
@@ -164,7 +164,7 @@ public final class EventReader {
         entries(record));
   }
 
-  /** Returns the entries of a slice in a vote or release, and otherwise none. */
+  /** Returns the entries of a slice in a vote or handout, and otherwise none. */
   static List<String> entries(LogRecord record) {
     return record.has(EventWriter.ENTRIES) ? record.texts(EventWriter.ENTRIES) : List.of();
   }

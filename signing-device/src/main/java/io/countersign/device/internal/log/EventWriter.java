@@ -3,13 +3,13 @@ package io.countersign.device.internal.log;
 import io.countersign.device.internal.ledger.DeviceEvent;
 import io.countersign.device.internal.ledger.DeviceEvent.Act;
 import io.countersign.device.internal.ledger.DeviceEvent.BadMessage;
+import io.countersign.device.internal.ledger.DeviceEvent.HandedOut;
 import io.countersign.device.internal.ledger.DeviceEvent.HeadSeen;
 import io.countersign.device.internal.ledger.DeviceEvent.HopAnswered;
 import io.countersign.device.internal.ledger.DeviceEvent.HopStarted;
 import io.countersign.device.internal.ledger.DeviceEvent.Omitted;
 import io.countersign.device.internal.ledger.DeviceEvent.Proved;
 import io.countersign.device.internal.ledger.DeviceEvent.Refused;
-import io.countersign.device.internal.ledger.DeviceEvent.Released;
 import io.countersign.device.internal.ledger.DeviceEvent.Started;
 import io.countersign.device.internal.ledger.DeviceEvent.Voted;
 import io.countersign.device.internal.ledger.Slot;
@@ -48,7 +48,7 @@ import java.util.Map;
  */
 public final class EventWriter {
   static final String VOTE = "vote";
-  static final String RELEASE = "release";
+  static final String HANDOUT = "release";
   static final String ENTRIES = "entries";
   static final String HOP_START = "hop-start";
   static final String HOP_ANSWER = "hop-answer";
@@ -168,11 +168,11 @@ public final class EventWriter {
         kind = VOTE;
         vote(voted, body);
       }
-      case Released released -> {
-        kind = RELEASE;
-        body.put("header", released.header().toString());
-        body.put("votes", votes(released.votes()));
-        putEntries(released.entries(), body);
+      case HandedOut handedOut -> {
+        kind = HANDOUT;
+        body.put("header", handedOut.header().toString());
+        body.put("votes", votes(handedOut.votes()));
+        putEntries(handedOut.entries(), body);
       }
       case HopStarted started -> {
         kind = HOP_START;

@@ -182,7 +182,7 @@ public final class ExcerptReader {
     String id = entry.request().orElse("");
     switch (entry.kind()) {
       case EventWriter.VOTE -> vote(entry, id);
-      case EventWriter.RELEASE, EventWriter.HOP_START -> {
+      case EventWriter.HANDOUT, EventWriter.HOP_START -> {
         List<String> entries = EventReader.entries(entry);
         (entries.isEmpty() ? List.of(id) : entries).forEach(one -> use(one, at));
       }

@@ -223,10 +223,10 @@ record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Execu
   }
 
   private EvidenceFile evidence(RequestState stored, Octets id, Optional<Octets> list) {
-    JournalEvidence released =
+    JournalEvidence journalled =
         ArchivedRequest.signature(stored, id, setup.ring()).orElseThrow().evidence();
     try {
-      EvidenceFile file = released.complete(setup.records());
+      EvidenceFile file = journalled.complete(setup.records());
       return list.map(file::withList).orElse(file);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -151,7 +151,7 @@ public final class Copies {
    *
    * @throws AdminException if its party is revoked, and is no service whose store may be needed
    */
-  public static Optional<String> requireReleasable(Ring ring, BackupHeader header) {
+  public static Optional<String> requireRestorable(Ring ring, BackupHeader header) {
     if (ring.revokes(header.party()) && !header.isOfService(ring)) {
       throw new AdminException(
           Reason.REFUSED,

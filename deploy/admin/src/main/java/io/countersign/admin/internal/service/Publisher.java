@@ -28,10 +28,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The operations with which a service offers releases to terminals. */
+/** The operations with which a service offers licensed packages to terminals. */
 public final class Publisher {
   /**
-   * A published release.
+   * A published package.
    *
    * @param file the encrypted package, or empty if only a statement was published
    * @param latest true if a latest statement was published
@@ -58,15 +58,15 @@ public final class Publisher {
         throw Names.mistake("name a BUNDLE, a statement with --latest, or both");
       }
       Statement statement = Statement.unverified(latest);
-      return offer(service, new PublisherActs.Release(statement.product(), "", latest), "");
+      return offer(service, new PublisherActs.LicensedPackage(statement.product(), "", latest), "");
     }
     Path folder = mirror == null ? ownMirror(service) : mirror;
     try (Bundle bundle = Bundle.open(bundleFile)) {
       if (!(Statement.unverified(bundle.licence()) instanceof Licence licence)) {
         throw Names.mistake(bundleFile + " holds no licence: make it with 'countersign release'");
       }
-      var release = new PublisherActs.Release(licence.product(), bundle.licence(), latest);
-      Catalogue.Encrypted form = service.post("prepare", release, Catalogue.Encrypted.class);
+      var licensed = new PublisherActs.LicensedPackage(licence.product(), bundle.licence(), latest);
+      Catalogue.Encrypted form = service.post("prepare", licensed, Catalogue.Encrypted.class);
       if (!Delivery.FILE.matcher(form.file()).matches()) {
         throw new AdminException(Reason.REMOTE, "the service names no valid file: update it");
       }
@@ -80,7 +80,7 @@ public final class Publisher {
         }
         staged.replace();
       }
-      return offer(service, release, file.toString());
+      return offer(service, licensed, file.toString());
     }
   }
 
@@ -92,11 +92,12 @@ public final class Publisher {
         .resolve("mirror");
   }
 
-  private static Published offer(OperatorClient service, PublisherActs.Release release, String file)
+  private static Published offer(
+      OperatorClient service, PublisherActs.LicensedPackage licensed, String file)
       throws InterruptedException {
-    service.post("publish", release, Map.class);
-    Statement what = Statement.unverified(file.isEmpty() ? release.latest() : release.licence());
-    return new Published(what.product(), what.version().text(), file, !release.latest().isEmpty());
+    service.post("publish", licensed, Map.class);
+    Statement what = Statement.unverified(file.isEmpty() ? licensed.latest() : licensed.licence());
+    return new Published(what.product(), what.version().text(), file, !licensed.latest().isEmpty());
   }
 
   /** Replaces the link keys in a trust file with the service's. */

@@ -29,7 +29,7 @@ public final class PublisherActs {
   private static final int RSA_BITS = 3072;
 
   /** A licence, a latest statement, or both. */
-  public record Release(String product, String licence, String latest) {}
+  public record LicensedPackage(String product, String licence, String latest) {}
 
   /** A terminal's certificate in DER, followed by those of its issuers; none for a broadcast. */
   public record Recipient(String product, List<Octets> chain) {}
@@ -62,8 +62,8 @@ public final class PublisherActs {
             Act.ROTATE_LINK,
             (by, call) ->
                 rotate(Caller.named(by.name()), Gate.body(call, Rotation.class).finish())),
-        gate.publishers("prepare", Release.class, this::prepare),
-        gate.publishers("publish", Release.class, this::publish),
+        gate.publishers("prepare", LicensedPackage.class, this::prepare),
+        gate.publishers("publish", LicensedPackage.class, this::publish),
         gate.publishers("deliver", Recipient.class, this::deliver));
   }
 
@@ -94,12 +94,13 @@ public final class PublisherActs {
     return new PublicKeys(LinkKeys.next(rows).orElseGet(() -> LinkKeys.read(rows)).published());
   }
 
-  private Catalogue.Encrypted prepare(Caller by, Release release) {
+  private Catalogue.Encrypted prepare(Caller by, LicensedPackage licensed) {
     return asPublisher(
         by,
-        release.product(),
+        licensed.product(),
         (catalogue, rows) -> {
-          if (!(catalogue.check(release.licence(), release.latest()) instanceof Licence licence)) {
+          if (!(catalogue.check(licensed.licence(), licensed.latest())
+              instanceof Licence licence)) {
             throw ServiceException.badRequest("only a licence has a package to prepare");
           }
           write("package-key-issued", by, facts(licence));
@@ -107,17 +108,17 @@ public final class PublisherActs {
         });
   }
 
-  private Object publish(Caller by, Release release) {
+  private Object publish(Caller by, LicensedPackage licensed) {
     return asPublisher(
         by,
-        release.product(),
+        licensed.product(),
         (catalogue, rows) -> {
           catalogue.publish(
-              release.licence(),
-              release.latest(),
+              licensed.licence(),
+              licensed.latest(),
               statement -> {
                 Map<String, Object> facts = facts(statement);
-                facts.put("latest", !release.latest().isEmpty());
+                facts.put("latest", !licensed.latest().isEmpty());
                 write("release-published", by, facts);
               });
           return Map.of();

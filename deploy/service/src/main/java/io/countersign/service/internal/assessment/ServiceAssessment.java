@@ -59,7 +59,7 @@ public record ServiceAssessment(
     }
     facts.certificate().flatMap(one -> certificate(facts, one)).ifPresent(warnings::add);
     facts.issuers().forEach(one -> warnings.add(issuer(facts, one)));
-    facts.releases().forEach(one -> warnings.add(release(facts, one)));
+    facts.licences().forEach(one -> warnings.add(licence(facts, one)));
     warnings.sort(Comparator.comparing(Finding::state).reversed());
     return new ServiceAssessment(
         obstacle,
@@ -194,7 +194,7 @@ public record ServiceAssessment(
         + Durations.approximate(facts.unconfirmed());
   }
 
-  private static Finding release(ServiceFacts facts, ServiceFacts.Ending ending) {
+  private static Finding licence(ServiceFacts facts, ServiceFacts.Ending ending) {
     Statement statement = ending.statement();
     String recipient =
         statement instanceof Licence licence && !licence.recipient().isEmpty()

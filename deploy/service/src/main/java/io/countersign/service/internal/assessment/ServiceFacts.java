@@ -34,7 +34,7 @@ public record ServiceFacts(
     Optional<Certificate> certificate,
     Optional<CriticalSettings.Report> dualControl,
     List<FetchedKeys.Failure> issuers,
-    List<Ending> releases) {
+    List<Ending> licences) {
 
   /** A published licence or latest statement that ends soon, or is over. */
   public record Ending(Statement statement, boolean over) {}

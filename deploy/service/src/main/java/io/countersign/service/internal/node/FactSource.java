@@ -23,7 +23,7 @@ record FactSource(
     Supplier<Optional<ServiceFacts.Certificate>> certificate,
     Supplier<CriticalSettings.Report> dualControl,
     Supplier<List<FetchedKeys.Failure>> issuers,
-    Supplier<List<ServiceFacts.Ending>> releases) {
+    Supplier<List<ServiceFacts.Ending>> licences) {
 
   /**
    * @param withDualControl false to spare reading the user file
@@ -52,6 +52,6 @@ record FactSource(
         certificate.get(),
         hasPolicy && withDualControl ? Optional.of(dualControl.get()) : Optional.empty(),
         issuers.get(),
-        releases.get());
+        licences.get());
   }
 }

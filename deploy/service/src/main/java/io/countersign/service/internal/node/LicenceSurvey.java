@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Caches which of a crypto service's published release statements, such as licences to install a
- * package, expire soon or have expired. So a health check never waits for the storage. Thread-safe.
+ * Caches which of a crypto service's published statements, such as licences to install a package,
+ * expire soon or have expired. So a health check never waits for the storage. Thread-safe.
  */
 final class LicenceSurvey {
   private static final Logger LOG = LoggerFactory.getLogger(LicenceSurvey.class);

@@ -168,7 +168,7 @@ public final class ServiceNode implements AutoCloseable {
             opener(storage, survey, audit, policy, authenticator, access),
             audit::write,
             UNSEAL_PAUSE);
-    LicenceSurvey releases = new LicenceSurvey();
+    LicenceSurvey licences = new LicenceSurvey();
     RecordAge age = new RecordAge(System::nanoTime);
     Controls controls =
         new Controls(
@@ -186,7 +186,7 @@ public final class ServiceNode implements AutoCloseable {
                 front::certificate,
                 settings::report,
                 authenticator.issuers()::failures,
-                releases::ending),
+                licences::ending),
             attempt -> daemon(() -> unsealer.run(attempt)).start(),
             () -> survey.update(stages.findKeys().map(Unsealed::keys)));
 
@@ -203,9 +203,9 @@ public final class ServiceNode implements AutoCloseable {
     unused = timer.scheduleWithFixedDelay(ringSync::watchRevocation, 3, 3, TimeUnit.SECONDS);
     unused = timer.scheduleWithFixedDelay(ringSync::rotateDueKeys, 1, 1, TimeUnit.MINUTES);
 
-    Runnable readReleases =
-        () -> releases.run(stages.findKeys().map(Unsealed::keys), policy.find(), clock.instant());
-    unused = timer.scheduleWithFixedDelay(readReleases, 0, 30, TimeUnit.SECONDS);
+    Runnable readLicences =
+        () -> licences.run(stages.findKeys().map(Unsealed::keys), policy.find(), clock.instant());
+    unused = timer.scheduleWithFixedDelay(readLicences, 0, 30, TimeUnit.SECONDS);
 
     Runnable fetchKeys =
         () ->

@@ -32,7 +32,7 @@ class ServiceAssessmentTest {
   private static final ServiceFacts.Stage RUNNING =
       new ServiceFacts.Stage(State.RUNNING, "", false, false);
 
-  private final List<ServiceFacts.Ending> releases = new ArrayList<>();
+  private final List<ServiceFacts.Ending> licences = new ArrayList<>();
 
   private ServiceAssessment of(
       ServiceFacts.Stage stage,
@@ -55,7 +55,7 @@ class ServiceAssessmentTest {
                 new ServiceFacts.Certificate(Instant.EPOCH, Duration.ofDays(days), generated)),
             Optional.empty(),
             List.of(issuers),
-            releases));
+            licences));
   }
 
   @ParameterizedTest
@@ -75,7 +75,7 @@ class ServiceAssessmentTest {
   @Test
   void aReleasesEndIsAnnouncedAndItsProductIsNamedOnlyToOperators() {
     Latest latest = new Latest(1, "ring", "pump", new Version("2"), "0".repeat(64), 1, 60);
-    releases.addAll(
+    licences.addAll(
         List.of(new ServiceFacts.Ending(latest, false), new ServiceFacts.Ending(latest, true)));
     ServiceAssessment found = of(RUNNING, WHOLE, 999, true);
     assertThat(found.findings())

@@ -27,12 +27,12 @@ public final class LicenceReview {
     page.field("product", statement.product());
     page.field("version", statement.version());
     page.detail("SHA-256", statement.sha256());
-    String release = Headline.name(statement.product()) + " " + statement.version();
+    String licensed = Headline.name(statement.product()) + " " + statement.version();
     page.headline(
         "Release",
         statement instanceof Licence
-            ? "allow " + release + " to be installed"
-            : "declare " + release + " the latest version");
+            ? "allow " + licensed + " to be installed"
+            : "declare " + licensed + " the latest version");
     if (statement instanceof Licence licence) {
       page.field("size", licence.size() + " bytes");
       page.field(

@@ -4,9 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * The refusals that stood when a signature was released, as the coordinator's log entry lists them.
- */
+/** The refusals that stood at a signature's handout, as the coordinator's log entry lists them. */
 public final class Refusals {
   /** The entry's field. Coordinators up to release 0.3.0 do not write it. */
   public static final String FIELD = "refused";

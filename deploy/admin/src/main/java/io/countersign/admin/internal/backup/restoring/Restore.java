@@ -362,7 +362,7 @@ public record Restore(
       KnownRing.local(home, header, listener)
           .ifPresentOrElse(
               ring ->
-                  Copies.requireReleasable(ring, header)
+                  Copies.requireRestorable(ring, header)
                       .ifPresent(
                           why -> listener.progress("Warning: " + why + ". Ask why it is needed.")),
               () ->

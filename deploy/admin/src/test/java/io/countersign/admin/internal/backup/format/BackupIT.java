@@ -551,11 +551,11 @@ class BackupIT {
   @Test
   void aCustodianIsWarnedOfAStaleCopyAndReleasesNoRevokedParty() throws IOException {
     BackupHeader header = listed().header();
-    assertThat(Copies.requireReleasable(ring, header)).isEmpty();
+    assertThat(Copies.requireRestorable(ring, header)).isEmpty();
     sign(RingChange.of(ring).renew(DEVICE, TestRing.freshCertificate(DEVICE), false));
-    assertThat(Copies.requireReleasable(ring, header).orElseThrow()).contains("is stale");
+    assertThat(Copies.requireRestorable(ring, header).orElseThrow()).contains("is stale");
     sign(RingChange.of(ring).revoke(DEVICE));
-    assertThatThrownBy(() -> Copies.requireReleasable(ring, header))
+    assertThatThrownBy(() -> Copies.requireRestorable(ring, header))
         .hasMessageContaining("is revoked");
   }
 

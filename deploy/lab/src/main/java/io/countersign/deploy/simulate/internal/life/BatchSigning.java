@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  *   <li>a device votes only for the documents that the approved batch lists in those slots;
  *   <li>it logs each entry before it uses its share, and sends one value for each;
  *   <li>it commits to no nonce twice, within a slice or across restarts;
- *   <li>the coordinator releases one request's signature for each slot, and each signature
+ *   <li>the coordinator hands out one request's signature for each slot, and each signature
  *       verifies;
  *   <li>no entry hangs while a later one is signed.
  * </ul>
@@ -102,7 +102,7 @@ final class BatchSigning {
   private void sign(List<Integer> slots, Errand request) {
     Optional<Found> end =
         requester.pursueUnder(batch.errand(), request, OptionalInt.of(slots.getFirst()));
-    Optional<Octets> all = end.flatMap(Found::signature).map(released -> released.octets());
+    Optional<Octets> all = end.flatMap(Found::signature).map(verified -> verified.octets());
     if (all.isPresent()) {
       List<Octets> signatures = all.get().split(all.get().length() / slots.size());
       for (int i = 0; i < slots.size(); i++) {

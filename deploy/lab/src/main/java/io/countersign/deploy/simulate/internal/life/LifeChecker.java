@@ -152,7 +152,7 @@ final class LifeChecker implements QuorumWatch {
         }
       }
       case "node-share-destroyed" -> destroys(node, LogRecord.ofLine(line));
-      case "release", "hop-start" -> released(node, LogRecord.ofLine(line));
+      case "release", "hop-start" -> handedOut(node, LogRecord.ofLine(line));
       default -> {}
     }
   }
@@ -188,15 +188,15 @@ final class LifeChecker implements QuorumWatch {
     }
   }
 
-  private void released(String device, LogRecord release) {
-    LogRecord vote = votes.get(device + " " + release.text("header"));
+  private void handedOut(String device, LogRecord handout) {
+    LogRecord vote = votes.get(device + " " + handout.text("header"));
     if (vote == null) {
       trace.broken("I7", device, "uses its share before its vote is durable");
       return;
     }
     SigningRequest request = SignedRequest.again(vote.text("signed"));
     List<String> ids =
-        release.has("entries") ? release.texts("entries") : List.of(vote.request().orElseThrow());
+        handout.has("entries") ? handout.texts("entries") : List.of(vote.request().orElseThrow());
     if (!Collections.disjoint(ids, forbidden)) {
       trace.broken("I2", device, "signs " + request.name() + " against the limits of its key");
     }
@@ -227,11 +227,11 @@ final class LifeChecker implements QuorumWatch {
             && request.name().startsWith("renewal-")
             && voted.contains(device + " " + request.digest());
     // A write that began before a jump in time is dated after it.
-    long decided = release.at().minus(timeline.justSkipped()).getEpochSecond() - LOG_DELAY_SECONDS;
+    long decided = handout.at().minus(timeline.justSkipped()).getEpochSecond() - LOG_DELAY_SECONDS;
     long at = renews ? 0 : decided;
     int record = recordOf.getOrDefault(device, 0);
     int threshold = rings.get(record).key(request.key()).orElseThrow().record().threshold();
-    pauses.released(device, release.text("header"), request, threshold);
+    pauses.handedOut(device, handout.text("header"), request, threshold);
     if (rings.stream()
         .skip(record)
         .noneMatch(ring -> isQuorum(ring, request.key(), device, approvals, at))) {

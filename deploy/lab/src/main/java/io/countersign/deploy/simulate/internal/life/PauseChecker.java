@@ -82,7 +82,7 @@ final class PauseChecker {
   }
 
   /** Called when a device uses its share of a key with this threshold. */
-  void released(String device, String header, SigningRequest request, int threshold) {
+  void handedOut(String device, String header, SigningRequest request, int threshold) {
     for (Binding one : binding.values()) {
       if (!one.forbids(request)) {
         continue;

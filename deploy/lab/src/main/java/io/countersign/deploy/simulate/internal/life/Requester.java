@@ -162,7 +162,7 @@ final class Requester {
   }
 
   private boolean isSigned(Errand errand, Optional<Found> end) {
-    Optional<Octets> signature = end.flatMap(Found::signature).map(released -> released.octets());
+    Optional<Octets> signature = end.flatMap(Found::signature).map(verified -> verified.octets());
     signature.ifPresent(octets -> receive(errand, octets));
     return signature.isPresent();
   }

@@ -22,10 +22,10 @@ import java.util.Set;
  *
  * <ul>
  *   <li>A result leaves a device only if the approvals of its vote form a quorum under the record
- *       that the device had logged before the release, or under a later one.
- *   <li>A device logs only a real refusal as a veto, and then neither votes nor releases.
- *   <li>The honest coordinator releases no signature that rests on fewer than t such results, or on
- *       an approval whose withdrawal it confirmed, or that follows a veto that it confirmed.
+ *       that the device had logged before the handout, or under a later one.
+ *   <li>A device logs only a real refusal as a veto, and then neither votes nor signs.
+ *   <li>The honest coordinator hands out no signature that rests on fewer than t such results, or
+ *       on an approval whose withdrawal it confirmed, or that follows a veto that it confirmed.
  * </ul>
  */
 public final class PeopleChecker implements QuorumWatch {
@@ -44,14 +44,14 @@ public final class PeopleChecker implements QuorumWatch {
   private final Set<String> vetoed = new HashSet<>();
 
   private final Map<Part, List<String>> votes = new HashMap<>();
-  private final Map<Part, Released> releases = new HashMap<>();
+  private final Map<Part, HandedOut> handouts = new HashMap<>();
   private final Set<Part> quorate = new HashSet<>();
 
   /** One device's part in one attempt. */
   private record Part(String device, String request, long attempt) {}
 
-  /** The device's record and time, in epoch seconds, when it logged a release. */
-  private record Released(long record, long at) {}
+  /** The device's record and time, in epoch seconds, when it logged a handout. */
+  private record HandedOut(long record, long at) {}
 
   public PeopleChecker(World world, Membership membership) {
     this.trace = world.trace();
@@ -97,9 +97,9 @@ public final class PeopleChecker implements QuorumWatch {
       }
       case "release", "hop-start" -> {
         require(!vetoed.contains(node + " " + request), node, "releases after a veto");
-        releases.putIfAbsent(
+        handouts.putIfAbsent(
             new Part(node, request, entry.number("attempt")),
-            new Released(recordOf.getOrDefault(node, 1L), entry.at().getEpochSecond()));
+            new HandedOut(recordOf.getOrDefault(node, 1L), entry.at().getEpochSecond()));
       }
       case "signature-released" -> checkSignature(node, request, entry);
       default -> {}
@@ -117,8 +117,8 @@ public final class PeopleChecker implements QuorumWatch {
 
   private void checkResult(String device, DeviceProtocol.Act result) {
     Part part = new Part(device, result.request().hex(), result.attempt());
-    Released released = releases.get(part);
-    if (released == null) {
+    HandedOut handedOut = handouts.get(part);
+    if (handedOut == null) {
       trace.broken("I7", device, "sends a result before its release is durable");
       return;
     }
@@ -127,8 +127,8 @@ public final class PeopleChecker implements QuorumWatch {
             .filter(signed::containsKey)
             .map(signed::get)
             .toList();
-    long at = released.at() - LOG_DELAY_SECONDS;
-    for (long record = released.record(); record <= membership.newest(); record++) {
+    long at = handedOut.at() - LOG_DELAY_SECONDS;
+    for (long record = handedOut.record(); record <= membership.newest(); record++) {
       Roster roster = membership.roster(record);
       if (roster.counted(approvals, result.request(), device, at).size() >= roster.quorum(device)) {
         quorate.add(part);
@@ -139,7 +139,7 @@ public final class PeopleChecker implements QuorumWatch {
         "I2",
         device,
         "releases a result on the approvals of %s, which are no quorum under record %d"
-            .formatted(approvals.stream().map(Roster.Given::person).toList(), released.record()));
+            .formatted(approvals.stream().map(Roster.Given::person).toList(), handedOut.record()));
   }
 
   private void checkSignature(String coordinator, String request, LogRecord entry) {

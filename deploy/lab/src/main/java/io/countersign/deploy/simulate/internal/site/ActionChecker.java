@@ -52,8 +52,8 @@ public final class ActionChecker {
 
   private final Map<String, String> said = new HashMap<>();
 
-  /** The hash of the signature that was logged as released, by request id. */
-  private final Map<String, String> released = new HashMap<>();
+  /** The hash of the signature that was logged as handed out, by request id. */
+  private final Map<String, String> handedOut = new HashMap<>();
 
   /** Maps each approval issued by a card to {@code request device agent}. */
   private final Map<String, String> approvals = new HashMap<>();
@@ -70,7 +70,7 @@ public final class ActionChecker {
   /** Maps {@code device header} to the signer set of a plan that the device may vote for. */
   private final Map<String, List<Integer>> agreed = new HashMap<>();
 
-  private final Set<String> mayRelease = new HashSet<>();
+  private final Set<String> mayHandOut = new HashSet<>();
   private final Set<String> mayHop = new HashSet<>();
 
   /** The requests for automatic records, which alone need no approvals. */
@@ -121,7 +121,7 @@ public final class ActionChecker {
     LogRecord record = LogRecord.ofLine(line);
     if (record.kind().equals("signature-released")) {
       String signature = record.text("signature");
-      if (!released
+      if (!handedOut
           .computeIfAbsent(record.request().orElseThrow(), _ -> signature)
           .equals(signature)) {
         trace.broken("I6", node, "releases two different signatures");
@@ -146,7 +146,7 @@ public final class ActionChecker {
       prepared(node, m.prepare());
     } else if (message instanceof DeviceProtocol.SignPartially m) {
       if (hasVotes(node, m.header(), m.votes())) {
-        mayRelease.add(node + " " + m.header().hex());
+        mayHandOut.add(node + " " + m.header().hex());
       }
     } else if (message instanceof DeviceProtocol.SignHop m
         && hasVotes(node, m.header(), m.votes())
@@ -224,7 +224,7 @@ public final class ActionChecker {
       say(device, m.request(), about + "H", m.header().hex());
       votes.computeIfAbsent(m.header().hex(), h -> new HashMap<>()).put(m.device(), m.signature());
     } else if (act instanceof DeviceProtocol.PartiallySigned m) {
-      requireAgreed(device, m.header(), mayRelease);
+      requireAgreed(device, m.header(), mayHandOut);
       requireRecord(device, "release", m.request(), attempt);
       say(device, m.request(), about + "H", m.header().hex());
       say(device, m.request(), about + "partial signature", m.y().hex());

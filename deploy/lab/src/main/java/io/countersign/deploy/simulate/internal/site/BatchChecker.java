@@ -27,8 +27,8 @@ import java.util.stream.IntStream;
  *
  * <ul>
  *   <li>A device votes only for the documents that this batch lists in the request's slots (I2).
- *   <li>It logs every entry with its vote and its release, and sends no other value (I7).
- *   <li>The coordinator releases one request's signature for each slot (I6).
+ *   <li>It logs every entry with its vote and its handout, and sends no other value (I7).
+ *   <li>The coordinator hands out one request's signature for each slot (I6).
  * </ul>
  */
 public final class BatchChecker {
@@ -48,8 +48,8 @@ public final class BatchChecker {
   /** The slots that the coordinator has logged for each request, by its id. */
   private final Map<String, Slots> admitted = new HashMap<>();
 
-  /** Maps {@code batch slot} to the request whose signature was released. */
-  private final Map<String, String> released = new HashMap<>();
+  /** Maps {@code batch slot} to the request whose signature was handed out. */
+  private final Map<String, String> handedOut = new HashMap<>();
 
   /** An entry of a batch, with the id of the request that it is alone. */
   public record Entry(Octets id, String digest, Octets document) {}
@@ -123,7 +123,7 @@ public final class BatchChecker {
       case "vote" -> votes(node, LogRecord.ofLine(line));
       case "release" -> usesShare(node, LogRecord.ofLine(line));
       case "mandate-used" -> admits(node, LogRecord.ofLine(line));
-      case "signature-released" -> releases(node, LogRecord.ofLine(line).request().orElseThrow());
+      case "signature-released" -> handsOut(node, LogRecord.ofLine(line).request().orElseThrow());
       default -> {}
     }
   }
@@ -143,11 +143,11 @@ public final class BatchChecker {
     requireLines(device, vote, slots);
   }
 
-  private void usesShare(String device, LogRecord release) {
-    Slots slots = voted.get(device + " " + release.text("header"));
+  private void usesShare(String device, LogRecord handout) {
+    Slots slots = voted.get(device + " " + handout.text("header"));
     if (slots != null
         && slots.areSlice()
-        && !entries(release)
+        && !entries(handout)
             .equals(slots.entries().stream().map(entry -> entry.id().hex()).toList())) {
       trace.broken("I7", device, "uses its share for other entries than it logs");
     }
@@ -164,12 +164,12 @@ public final class BatchChecker {
     }
   }
 
-  private void releases(String coordinator, String request) {
+  private void handsOut(String coordinator, String request) {
     Slots slots = admitted.get(request);
     if (slots != null) {
       IntStream.range(slots.first(), slots.end())
           .filter(slot ->
-              !released.computeIfAbsent(slots.batch() + " " + slot, _ -> request).equals(request))
+              !handedOut.computeIfAbsent(slots.batch() + " " + slot, _ -> request).equals(request))
           .forEach(slot ->
               trace.broken("I6", coordinator, "releases a second signature for slot " + slot));
     }
