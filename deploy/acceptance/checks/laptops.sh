@@ -36,7 +36,8 @@ back_up ada cy
 end_meeting eve ends
 restore_elsewhere ada cy
 cp "$work/ada.clock" "$work/user.clock"
-verify_safe "$work"/{ada,ben,cy,dee,eve,restored} "$(minutes_of ada)" "$(minutes_of eve)"
+verify_safe "$work"/{ada,ben,cy,dee,eve,restored}
+verify_minutes_withhold "$(minutes_of ada)" "$(minutes_of eve)"
 send ada master.asc dee
 send ada root.pem dee
 
@@ -145,4 +146,5 @@ for log in "$work"/*/"$ring"/nodes/*; do
   on fay "countersign audit verify $log ${witnesses[*]} --ring master" >"$work/audit" 2>&1 || fail "$(cat "$work/audit")"
 done
 say "the evidence of all ${#requests[@]} signatures verifies, and so does every log, with all others as witnesses"
-verify_safe "$work"/{ada,ben,cy,dee,eve,fay} "$work/fay/audit"
+verify_safe "$work"/{ada,ben,cy,dee,eve,fay}
+verify_minutes_withhold "$work/fay/audit"

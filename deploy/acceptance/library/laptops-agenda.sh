@@ -94,6 +94,21 @@ verify_safe() {
   say "gpg and sq accept the revocation in the safe, and none of $# directories has its signature"
 }
 
+# verify_minutes_withhold MINUTES...: they have the devices' partial signatures for every request but the revocation.
+# A search cannot show that, because minutes hold these values in place of the signatures.
+verify_minutes_withhold() {
+  local minutes id withheld
+  for minutes; do
+    id=$(grep -oP '[0-9a-f]{12}(?=  revoke key )' "$minutes/minutes.txt") || fail "$minutes does not list the revocation"
+    withheld=$(tail -n +2 "$minutes/evidence/1.evidence" | base64 --decode |
+      python3 -c 'import sys, zlib; sys.stdout.buffer.write(zlib.decompress(sys.stdin.buffer.read()))' |
+      jq --slurp --raw-output 'map(objects) | map(select(.signers)) as $attempts
+        | .[] | select(.path and .signature == "" and all($attempts[.attempt].signers[]; .y == "")) | .path[:12]')
+    [ "$withheld" = "$id" ] || fail "$minutes withholds the values of '$withheld', and not just those of the revocation $id"
+  done
+  say "the minutes list the revocation without its partial signatures"
+}
+
 # back_up LAPTOP HOLDER: backs up its three parties during a meeting. The custodians are its own holder and that one.
 back_up() {
   local command="countersign backup $1-laptop{,-coordinator,-requester} --custodians $1,$2 --need 2 -o ../backups --yes"
