@@ -92,6 +92,10 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>CHANGELOG.md</source>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>${project.build.directory}/dist/auditing.md</source>
       <outputDirectory>docs/develop</outputDirectory>
       <fileMode>0644</fileMode>
