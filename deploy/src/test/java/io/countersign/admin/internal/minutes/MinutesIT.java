@@ -365,7 +365,7 @@ class MinutesIT {
     assertThat(restored.lacks())
         .singleElement()
         .asString()
-        .contains("the evidence of 2 possible signatures is missing");
+        .contains("the evidence of 3 possible signatures is missing");
     assertThat(
             collect(0, "--from", device("ada"), device("bo"), journal("cy"), journal("bo"))
                 .entries())

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 record MeetingDraft(int v, long since, String nonce, List<String> present) {
   /**
    * Reads a folder's draft. If that is missing or damaged, it starts a new one and deletes the
-   * folder's logs, because they cannot be verified without the old draft's nonce.
+   * folder's logs, because they cannot be verified without the old draft's nonce. The devices keep
+   * the originals, and minutes say which logs they lack.
    */
   static MeetingDraft of(MinutesFolder folder, RingFolder ring) throws IOException {
     try {

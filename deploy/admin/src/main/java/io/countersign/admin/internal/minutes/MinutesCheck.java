@@ -1,55 +1,34 @@
 package io.countersign.admin.internal.minutes;
 
-import io.countersign.admin.internal.file.EvidenceFiles;
 import io.countersign.admin.internal.incidents.devicelog.Coverage;
 import io.countersign.admin.internal.incidents.devicelog.DeviceLogs;
 import io.countersign.admin.internal.minutes.Minutes.Entry;
 import io.countersign.admin.internal.minutes.Minutes.Proof;
-import io.countersign.client.internal.DocumentDigests;
-import io.countersign.client.internal.openpgp.KeySignature;
 import io.countersign.protocol.ceremony.Laptop;
-import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
-import io.countersign.protocol.internal.node.LogExcerpt;
 import io.countersign.protocol.internal.text.Plural;
-import io.countersign.protocol.offline.EvidenceCheck;
-import io.countersign.protocol.offline.EvidenceReport;
-import io.countersign.protocol.offline.Findings;
-import io.countersign.protocol.offline.Subject;
-import io.countersign.protocol.thresholdrsa.CheckFailed;
-import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.sheets.internal.Headline;
-import io.countersign.sheets.internal.Page;
-import io.countersign.sheets.internal.Review;
 import io.countersign.sheets.internal.SafeText;
-import io.countersign.sheets.internal.documents.KeySignatureReview;
-import io.countersign.sheets.internal.evidence.ReleaseEvidence;
-import io.countersign.sheets.internal.evidence.SplitEvidence;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Works out what the evidence and the logs in a folder of minutes prove. Evidence proves each
- * signature. The logs prove that none is left out: a signature takes t of a key's n devices, so one
- * of any n - t + 1 whole logs has it. {@link MinutesVerifier} checks the folder's files first.
+ * Works out what the evidence and the logs in a folder of minutes prove. {@link EvidenceProofs}
+ * proves each signature. The logs prove that none is left out: a signature takes t of a key's n
+ * devices, so one of any n - t + 1 whole logs has it. {@link MinutesVerifier} checks the folder's
+ * files first.
  */
 final class MinutesCheck {
   private static final long SKEW = SignedRequest.CLOCK_SKEW_SECONDS;
@@ -58,12 +37,7 @@ final class MinutesCheck {
   private final MinutesFolder folder;
   private final MinutesIndex index;
   private final RingHistory rings;
-  private final Map<String, Entry> proven = new LinkedHashMap<>();
-
-  /** Holds the ids of the requests whose signatures the minutes leave out on purpose. */
-  private final Set<String> secret = new HashSet<>();
-
-  private final Set<String> keysThatSigned = new HashSet<>();
+  private final EvidenceProofs evidence;
   private final List<String> lacks = new ArrayList<>();
   private final List<String> faults = new ArrayList<>();
   private boolean isRingTrusted = true;
@@ -72,6 +46,7 @@ final class MinutesCheck {
     this.folder = folder;
     this.index = index;
     this.rings = rings;
+    this.evidence = new EvidenceProofs(index.keys(), rings, this::fault);
   }
 
   /** Makes {@link #run} take no proof from the logs, because their ring may be invented. */
@@ -87,15 +62,12 @@ final class MinutesCheck {
     if (!index.keys().stream().allMatch(key -> ring.key(key).isPresent())) {
       throw new EvidenceException(MinutesIndex.CHECK, "the index names a key that the ring lacks");
     }
-    for (int number = 1; Files.exists(folder.evidence(number)); number++) {
-      ReleaseEvidence file = EvidenceFiles.readRelease(folder.evidence(number));
-      file.paths().forEach(label -> take(file, label));
-    }
+    evidence.read(folder);
     List<Entry> entries = new ArrayList<>();
     Set<String> logged = new HashSet<>();
     DeviceLogs logs = new KeptLogs(folder.logs(), ring, rings.records(), index.nonce()).kept();
     Coverage coverage = readLogs(logs, entries, logged);
-    for (Entry one : proven.values()) {
+    for (Entry one : evidence.entries()) {
       boolean isLogged = logged.contains(one.request().id());
       if (isLogged || (index.since() <= one.time() && one.time() <= index.until())) {
         entries.add(one);
@@ -139,7 +111,7 @@ final class MinutesCheck {
 
   /** Returns true if {@link #run} has verified a signature against nothing but this public key. */
   boolean hasSignatureOf(String key) {
-    return keysThatSigned.contains(key);
+    return evidence.hasSignatureOf(key);
   }
 
   private boolean hasEnd() {
@@ -154,7 +126,7 @@ final class MinutesCheck {
           index.scope(),
           (one, couldSign) -> {
             logged.add(one.request().id());
-            if (!proven.containsKey(one.request().id())) {
+            if (!evidence.proves(one.request().id())) {
               entries.add(
                   new Entry(
                       one.request(),
@@ -168,88 +140,6 @@ final class MinutesCheck {
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
-  }
-
-  /** Verifies the evidence of one request, and notes either its entry or a fault. */
-  private void take(ReleaseEvidence file, String label) {
-    try {
-      SplitEvidence evidence = file.get(label);
-      int records = evidence.file().records().size();
-      if (records < 1 || records > rings.rings().size()) {
-        throw new EvidenceException(
-            "evidence:missing", "the minutes lack its configuration record");
-      }
-      Entry entry = verified(evidence, rings.rings().get(records - 1));
-      if (index.keys().contains(entry.request().key())) {
-        proven.put(entry.request().id(), entry);
-      }
-    } catch (EvidenceException | CheckFailed e) {
-      fault("the evidence of %s does not verify: %s".formatted(label, e.getMessage()));
-    }
-  }
-
-  /**
-   * Verifies evidence under the ring as it was then, and returns its entry. Evidence without the
-   * devices' partial signatures proves only the approvals.
-   */
-  private Entry verified(SplitEvidence evidence, Ring ring) {
-    SigningRequest asked = evidence.request();
-    boolean hasValues =
-        evidence.file().signers().stream().anyMatch(signer -> signer.y().length() > 0);
-    // An Ed25519 key signs the hash of a key signature's packets.
-    Optional<Octets> message =
-        KeySignature.behind(asked)
-            .map(packets -> DocumentDigests.hash("SHA-512", packets.toByteArray()));
-    EvidenceReport report =
-        hasValues
-            ? evidence.report(
-                ring,
-                new Subject(asked.size(), _ -> asked.dochash(), () -> message),
-                Optional.empty())
-            : EvidenceCheck.approvalUnder(evidence.file(), evidence.list(), ring);
-    Findings found = report.findings();
-    if (hasValues && (message.isPresent() || KeyType.of(asked.algorithm()).signsDigest())) {
-      keysThatSigned.add(asked.key());
-    }
-    if (SecretSignatures.includes(asked)) {
-      secret.add(found.requestId().hex());
-    }
-    FileSubject subject = asked.subject();
-    return new Entry(
-        new LogExcerpt.Request(
-            found.requestId().hex(),
-            asked.key(),
-            asked.purpose(),
-            asked.requester(),
-            asked.name(),
-            asked.digest(),
-            subject == null || message.isPresent() ? "" : subject.sha256(),
-            report.cover().map(EvidenceReport.Cover::request).orElse(""),
-            report
-                .cover()
-                .filter(cover -> RequestKind.of(cover.kind()) == RequestKind.GRANT)
-                .isPresent()),
-        found.at().getEpochSecond(),
-        hasValues ? Proof.SIGNED : Proof.APPROVED,
-        message
-            .flatMap(
-                signed -> KeySignatureReview.of(ring, asked, signed, new Page(/* full= */ false)))
-            .flatMap(Review::headline)
-            .map(Headline::sentence)
-            .orElse(""),
-        report.approvers().values().stream()
-            .flatMap(List::stream)
-            .map(MinutesCheck::who)
-            .distinct()
-            .sorted()
-            .toList(),
-        found.devices().stream().map(Findings.Device::name).sorted().toList());
-  }
-
-  private static String who(EvidenceReport.Approver one) {
-    return one.via().map(via -> String.join(" and ", via.by()) + " for ").orElse("")
-        + one.name()
-        + (one.kind() == AgentKind.MACHINE ? " (machine)" : "");
   }
 
   private void fault(String text) {
@@ -318,16 +208,18 @@ final class MinutesCheck {
             .anyMatch(agent -> ring.policy().person(agent.name()).isPresent());
   }
 
-  /** Notes how many possible signatures lack full evidence, apart from the secret ones. */
+  /**
+   * Notes how many possible signatures lack full evidence. A secret one needs only that of its
+   * approvals, and a JWS none, because a coordinator gives that only to its requester.
+   */
   private void noteMissingEvidence(List<Entry> entries) {
     long count =
         entries.stream()
             .filter(one ->
                 switch (one.proof()) {
                   case SIGNED, UNFINISHED -> false;
-                  case APPROVED -> !secret.contains(one.request().id());
-                  case LOGGED ->
-                      !SecretSignatures.includes(one.request().purpose(), one.request().name());
+                  case APPROVED -> !evidence.isSecret(one.request().id());
+                  case LOGGED -> RequestKind.of(one.request().purpose()) != RequestKind.JWS;
                 })
             .count();
     if (count > 0) {

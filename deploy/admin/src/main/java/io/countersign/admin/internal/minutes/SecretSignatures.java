@@ -4,8 +4,8 @@ import io.countersign.client.internal.openpgp.KeySignature;
 import io.countersign.client.internal.openpgp.KeyStatement;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
-import java.util.Optional;
 
 /**
  * Recognizes the signatures that must stay out of minutes, because having one gives power: the
@@ -21,18 +21,23 @@ final class SecretSignatures {
   static boolean includes(SigningRequest request) {
     FileSubject subject = request.subject();
     return request.hasSeal()
-        || includes(request.purpose(), request.name())
+        || RequestKind.of(request) == RequestKind.JWS
         || (subject != null && subject.format().equals("jws"))
-        || statement(request).filter(said -> said.act() == KeyStatement.Act.REVOKE).isPresent();
+        || revokesKey(request);
   }
 
-  /** Judges by the two fields that the excerpt of a device's log has. */
-  static boolean includes(String purpose, String name) {
-    return RequestKind.of(purpose) == RequestKind.JWS || name.startsWith(REVOCATION);
-  }
-
-  /** Returns what a signature over an OpenPGP key says, if its request carries the packets. */
-  private static Optional<KeyStatement> statement(SigningRequest request) {
-    return KeySignature.behind(request).flatMap(hashed -> KeyStatement.of(hashed.toByteArray()));
+  /**
+   * Goes by the packets that an Ed25519 request carries. The evidence of an RSA key has only their
+   * digest, so there the name decides. A false name can withhold the signature's value, but never
+   * the request or its approvals.
+   */
+  private static boolean revokesKey(SigningRequest request) {
+    if (KeyType.of(request.algorithm()).signsDigest()) {
+      return request.subject() == null && request.name().startsWith(REVOCATION);
+    }
+    return KeySignature.behind(request)
+        .flatMap(hashed -> KeyStatement.of(hashed.toByteArray()))
+        .filter(said -> said.act() == KeyStatement.Act.REVOKE)
+        .isPresent();
   }
 }
