@@ -364,7 +364,14 @@ class SelfRepairIT {
       node.start();
     }
     all.await(() -> all.nodes.stream().allMatch(node -> node.group.status().stage() == Stage.FULL));
-    all.nodes.forEach(node -> node.freeBytes = Long.MAX_VALUE);
+    // A member may have begun a term alone, which binds only a majority that includes it.
+    int ahead = terms.indexOf(Collections.max(terms));
+    Node last = all.nodes.get((ahead + 1) % all.nodes.size());
+    all.nodes.stream()
+        .filter(node -> node != last)
+        .forEach(node -> node.freeBytes = Long.MAX_VALUE);
+    assertThat(all.serving().group.status().term()).isGreaterThan(Collections.max(terms));
+    last.freeBytes = Long.MAX_VALUE;
 
     assertThat(writeAndAwaitWhole().group.status().term()).isGreaterThan(Collections.max(terms));
     assertThat(all.nodes).map(node -> node.group.status().disk()).containsOnly(DiskReport.NONE);
