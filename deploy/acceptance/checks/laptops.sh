@@ -136,7 +136,11 @@ require_followed
 say "the new holder signs with the same key"
 
 # Each laptop's coordinator logs the signatures that it has released. Fay's journal must prove them all, although she came last.
-says fay 0 "countersign audit minutes --ring master -o audit --from ../*/$ring/nodes/*-laptop $ring/nodes/fay-laptop-coordinator" 'complete: the'
+audit="countersign audit minutes --ring master --from ../*/$ring/nodes/*-laptop $ring/nodes/fay-laptop-coordinator"
+says fay 0 "$audit -o before --until 2036-09-14" 'complete: the'
+says fay 0 "$audit -o after --since 2036-09-16" 'complete: the'
+# The shares that Ben's laptop had count for another hour, and only two of their holders have met since.
+says fay 12 "$audit -o audit" 'INCOMPLETE: too few logs reach beyond 2036-09-15'
 mapfile -t requests < <(cat "$work"/*/"$ring"/nodes/*-coordinator/log/{,archive/}log-*.jsonl 2>/dev/null | jq -r 'select(.kind == "signature-released") | .request' | sort -u)
 [ "${#requests[@]}" -ge 12 ] || fail "only ${#requests[@]} signatures are logged"
 contains "$work/fay/audit/minutes.json" "${requests[@]}"
