@@ -11,7 +11,7 @@ import io.countersign.assessment.internal.facts.Facts;
 import io.countersign.assessment.internal.facts.Issuer;
 import io.countersign.assessment.internal.facts.Observed;
 import io.countersign.assessment.internal.facts.OpenPgpKeys;
-import io.countersign.assessment.internal.facts.RingHosts;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.assessment.internal.facts.TooOldNodes;
 import io.countersign.assessment.internal.findings.IssuerFindings;
 import io.countersign.coordinator.CoordinatorCommand;
@@ -205,7 +205,7 @@ final class FactFinder {
                 probed.clocks())
             .with(probed.signs());
     return Duration.ofSeconds(asker.system().uptime()).compareTo(RECONNECTING) < 0
-            && !RingHosts.isLocal(setup.ring())
+            && !RingKind.of(setup.ring()).isOnOneMachine()
         ? known.with(List.of(new SignOfLife(setup.coordinator(), SignOfLife.STARTING, 0, "")))
         : known;
   }

@@ -11,7 +11,7 @@ import io.countersign.admin.internal.file.Leftovers;
 import io.countersign.admin.internal.hosts.survey.SeenTokens;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
-import io.countersign.assessment.internal.facts.RingHosts;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
@@ -124,7 +124,7 @@ public final class Backups {
             "no backup of %s exists yet; on its machine, run: %s --copy %s"
                 .formatted(
                     copy.party(),
-                    RingHosts.isInstalled(updater.ring(), copy.party())
+                    RingKind.of(updater.ring()).isInstalled(copy.party())
                         ? "sudo countersign backup seal " + copy.party()
                         : "countersign backup seal "
                             + copy.party()
@@ -209,6 +209,6 @@ public final class Backups {
   public static String renewalAdvice(Ring ring, List<String> nodes) {
     return "on each host of %s that does not renew its backups yet, run: %scountersign backup seal --follow --via 'ssh USER@HOST'"
         .formatted(
-            String.join(", ", nodes), RingHosts.isInstalled(ring, nodes.get(0)) ? "sudo " : "");
+            String.join(", ", nodes), RingKind.of(ring).isInstalled(nodes.get(0)) ? "sudo " : "");
   }
 }

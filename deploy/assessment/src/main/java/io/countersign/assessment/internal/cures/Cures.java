@@ -5,8 +5,8 @@ import io.countersign.assessment.internal.Stage;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.facts.PartyState;
 import io.countersign.assessment.internal.facts.RingHosts;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.assessment.internal.facts.TokensAndBackups;
-import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.backup.CopyState;
@@ -21,9 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Builds the steps that several findings advise, such as starting, stopping or reviving a node. The
- * command for a step depends on the kind of ring: on one machine, at sites under systemd, or on
- * laptops.
+ * Builds the steps that several findings advise, such as reviving a node or refreshing a key.
+ * {@link RingKind} has those that differ between kinds of ring.
  */
 public final class Cures {
   /** The condition for the steps that restore or replace a node. */
@@ -45,35 +44,14 @@ public final class Cures {
       Step.byHand(
           "if the coordinators share a database, add --database-url URL --database-password-file FILE to the command that installs the coordinator");
 
-  /** Starts the nodes of a laptop. */
-  public static final Step START_MEETING = Step.run("key", "meeting", "start", "ADDRESS");
-
   /** Has a host renew its backups again, in the store that it used before. */
   public static final Step RESUME_RENEWAL = Step.run("backup", "seal", "--follow");
 
   private Cures() {}
 
-  /**
-   * Returns a step as it is typed on a node's machine, which it names unless the ring has only one.
-   */
+  /** Returns a step as it is typed on a node's machine: see {@link RingKind#at}. */
   public static Step at(Ring ring, String node, Step step) {
-    if (RingHosts.isLocal(ring)) {
-      return step;
-    }
-    return RingHosts.isInstalled(ring, node) ? step.asRoot().at(node) : step.at(node);
-  }
-
-  /** Returns the step that starts a node in this kind of ring. */
-  public static Step start(Ring ring, String node) {
-    if (!Laptop.in(ring).isEmpty()) {
-      return START_MEETING.at(node);
-    }
-    return RingHosts.isLocal(ring) ? Step.run("node", "start", node) : enable(node);
-  }
-
-  /** Returns the step that has systemd start a node, now and at each boot. */
-  public static Step enable(String node) {
-    return Step.system("systemctl", "enable", "--now", "countersign@" + node).at(node);
+    return RingKind.of(ring).at(node, step);
   }
 
   /** Returns how to start a packaged server, after a semicolon. No record names its host. */
@@ -87,19 +65,9 @@ public final class Cures {
     return "'sudo journalctl -u countersign-serve@" + server + "'";
   }
 
-  /** Returns the step that stops a node in this kind of ring. */
-  public static Step stop(Ring ring, String node) {
-    if (!Laptop.in(ring).isEmpty()) {
-      return Step.byHand("press Ctrl-C in the terminal of its meeting").at(node);
-    }
-    return RingHosts.isLocal(ring)
-        ? Step.run("node", "kill", node)
-        : Step.system("systemctl", "stop", "countersign@" + node).at(node);
-  }
-
-  /** Like {@link #stop(Ring, String)}, with a warning if the node's token fails. */
+  /** Returns the step that stops a node, with a warning if its token fails. */
   static Step stop(TokensAndBackups tokensAndBackups, String node) {
-    Step stop = stop(tokensAndBackups.ring(), node);
+    Step stop = RingKind.of(tokensAndBackups.ring()).stop(node);
     return tokensAndBackups.devicesWithFailedToken().contains(node)
             && !tokensAndBackups.ring().keysOf(node).isEmpty()
         ? stop.irreversibleBecause(
@@ -137,8 +105,9 @@ public final class Cures {
   public static List<Step> revive(
       TokensAndBackups tokensAndBackups, String node, List<PartyState> parties) {
     Ring ring = tokensAndBackups.ring();
-    List<Step> steps = new ArrayList<>(List.of(start(ring, node), runDoctor(ring, node)));
-    if (isOneOfSeveralCoordinators(ring, node) && !RingHosts.isLocal(ring)) {
+    RingKind kind = RingKind.of(ring);
+    List<Step> steps = new ArrayList<>(List.of(kind.start(node), runDoctor(ring, node)));
+    if (isOneOfSeveralCoordinators(ring, node) && !kind.isOnOneMachine()) {
       steps.add(openApiPort(node).onlyIf("it runs"));
     }
     Predicate<String> isLostToo =
@@ -251,17 +220,19 @@ public final class Cures {
   /** Returns the steps that replace a node whose files are lost, without a backup. */
   private static List<Step> replaceLostNode(TokensAndBackups tokensAndBackups, String node) {
     Ring ring = tokensAndBackups.ring();
-    if (!Laptop.in(ring).isEmpty()) {
-      return List.of(Step.byHand("replace its whole laptop, as docs/setup/laptops.md says"));
-    }
     List<Step> rebuilding = Rebuilding.steps(tokensAndBackups, node);
     if (!rebuilding.isEmpty()) {
       return rebuilding;
     }
     return List.of(
-        RingHosts.isLocal(ring) && !Rebuilding.isOnlyCoordinator(ring, node)
-            ? Step.run("node", "replace", node, "--local").administered()
-            : Step.byHand("replace the node, as docs/operate/recovery.md says"));
+        switch (RingKind.of(ring)) {
+          case RingKind.Laptops _ ->
+              Step.byHand("replace its whole laptop, as docs/setup/laptops.md says");
+          case RingKind.Local _ when !Rebuilding.isOnlyCoordinator(ring, node) ->
+              Step.run("node", "replace", node, "--local").administered();
+          case RingKind.Local _, RingKind.Servers _ ->
+              Step.byHand("replace the node, as docs/operate/recovery.md says");
+        });
   }
 
   /**

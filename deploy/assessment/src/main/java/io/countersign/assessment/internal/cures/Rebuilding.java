@@ -3,6 +3,7 @@ package io.countersign.assessment.internal.cures;
 import io.countersign.assessment.internal.Stage;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.facts.RingHosts;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.assessment.internal.facts.TokensAndBackups;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -56,7 +57,7 @@ public final class Rebuilding {
    */
   public static List<Step> steps(TokensAndBackups tokensAndBackups, String node) {
     Ring ring = tokensAndBackups.ring();
-    if (!RingHosts.isInstalled(ring, node) || !isPossible(ring, ring.party(node).orElseThrow())) {
+    if (!RingKind.of(ring).isInstalled(node) || !isPossible(ring, ring.party(node).orElseThrow())) {
       return List.of();
     }
     List<String> options =
@@ -140,7 +141,7 @@ public final class Rebuilding {
   public static Step listing(Ring ring, String interim) {
     String address = ring.party(interim).orElseThrow().address();
     boolean rebuilt =
-        RingHosts.isInstalled(ring, interim)
+        RingKind.of(ring).isInstalled(interim)
             && ring.record().parties().stream().anyMatch(one -> one.address().equals(address));
     return (rebuilt
             ? Step.run("node", "replace", interim + ".rebuild", "--words", "WORDS")

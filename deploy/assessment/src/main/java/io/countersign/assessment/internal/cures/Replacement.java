@@ -2,12 +2,11 @@ package io.countersign.assessment.internal.cures;
 
 import io.countersign.assessment.internal.Stage;
 import io.countersign.assessment.internal.Step;
-import io.countersign.assessment.internal.facts.RingHosts;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.assessment.internal.facts.Share;
 import io.countersign.assessment.internal.facts.Shares;
 import io.countersign.assessment.internal.facts.TokensAndBackups;
 import io.countersign.coordinator.StatusView;
-import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
@@ -35,6 +34,7 @@ public final class Replacement {
 
   private final Shares shares;
   private final Ring ring;
+  private final RingKind kind;
   private final List<Ring.KeySet> keys;
 
   /** The new device for each old one. */
@@ -43,6 +43,7 @@ public final class Replacement {
   public Replacement(Shares shares, List<String> devices) {
     this.shares = shares;
     this.ring = shares.ring();
+    this.kind = RingKind.of(ring);
     this.keys =
         shares.living().stream()
             .filter(key -> devices.stream().anyMatch(one -> key.indexOf(one).isPresent()))
@@ -197,17 +198,14 @@ public final class Replacement {
   /** Returns the step that makes a new device's keys, if it is on another machine. */
   public static List<Step> prepare(TokensAndBackups tokensAndBackups, String model, String device) {
     Ring ring = tokensAndBackups.ring();
-    if (RingHosts.isLocal(ring)) {
+    RingKind kind = RingKind.of(ring);
+    if (kind.isOnOneMachine()) {
       return List.of();
     }
     if (RingSites.isSite(ring, model)) {
       return List.of(newSite(tokensAndBackups, model, device));
     }
-    List<String> options =
-        new ArrayList<>(
-            Laptop.in(ring).isEmpty()
-                ? List.of("--device", device, "--address", "HOST:PORT")
-                : List.of("--laptop", device));
+    List<String> options = new ArrayList<>(kind.joinOptions(device));
     if (ring.guard(model).isPresent()) {
       options.addAll(List.of("--beats", "HOST:PORT"));
     }
@@ -227,7 +225,9 @@ public final class Replacement {
     if (!models.stream().allMatch(tokensAndBackups::hasToken)) {
       return List.of("--without", "token");
     }
-    return RingHosts.isLocal(tokensAndBackups.ring()) ? TokensAndBackups.TOKEN_OPTIONS : List.of();
+    return RingKind.of(tokensAndBackups.ring()).isOnOneMachine()
+        ? TokensAndBackups.TOKEN_OPTIONS
+        : List.of();
   }
 
   private static Step newSite(
@@ -239,19 +239,12 @@ public final class Replacement {
     return Cures.run("ring join", arguments, options).asRoot().at(name);
   }
 
-  /**
-   * Returns how a command names a new device: by name on one machine, or else by its request file.
-   */
-  public static String operand(Ring ring, String device) {
-    return RingHosts.isLocal(ring) ? device : device + ".join";
-  }
-
   /** Returns the steps that replace a single device with {@code device replace}. */
   private List<Step> inOneOrder() {
     String old = successors.keySet().iterator().next();
-    List<String> arguments = new ArrayList<>(List.of(old, "--with", operand(ring, successor(old))));
+    List<String> arguments = new ArrayList<>(List.of(old, "--with", kind.operand(successor(old))));
     arguments.addAll(approverOptions(keys.get(0)));
-    if (RingHosts.isLocal(ring)) {
+    if (kind.isOnOneMachine()) {
       arguments.addAll(shares.tokensAndBackups().tokenOptions(old));
     }
     List<Step> steps =
@@ -275,7 +268,7 @@ public final class Replacement {
   private List<Step> keyByKey() {
     List<Step> steps = new ArrayList<>();
     successors.forEach((old, next) -> steps.addAll(prepare(shares.tokensAndBackups(), old, next)));
-    List<String> joining = successors.values().stream().map(one -> operand(ring, one)).toList();
+    List<String> joining = successors.values().stream().map(kind::operand).toList();
     List<String> arguments = new ArrayList<>(joining);
     arguments.add("--no-key");
     arguments.addAll(additionOptions(shares.tokensAndBackups(), successors.keySet()));
@@ -320,7 +313,7 @@ public final class Replacement {
             .filter(name -> models.stream().allMatch(one -> people(key, one).contains(name)))
             .count();
     long machines =
-        RingHosts.isLocal(ring)
+        kind.isOnOneMachine()
             ? shares.approvers(key, models.get(0)).stream().filter(a -> !a.node().isEmpty()).count()
             : 0;
     if (inherited + machines >= quorum) {

@@ -4,6 +4,7 @@ import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.Stage;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.facts.RingHosts;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.assessment.internal.facts.TokensAndBackups;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
@@ -26,10 +27,12 @@ public final class Restoring {
 
   private final TokensAndBackups tokensAndBackups;
   private final Ring ring;
+  private final RingKind kind;
 
   public Restoring(TokensAndBackups tokensAndBackups) {
     this.tokensAndBackups = tokensAndBackups;
     this.ring = tokensAndBackups.ring();
+    this.kind = RingKind.of(ring);
   }
 
   /** Returns the steps for a node whose files are lost, and for the lost nodes on the same host. */
@@ -81,7 +84,7 @@ public final class Restoring {
   }
 
   private Step byHand(List<String> nodes, String action) {
-    return Cures.at(ring, nodes.get(0), Step.byHand(action));
+    return kind.at(nodes.get(0), Step.byHand(action));
   }
 
   /** Returns the nodes that one command restores, a device first. */
@@ -103,7 +106,7 @@ public final class Restoring {
    * release the backup from their own machines, and need not bring their cards to the host.
    */
   private boolean isRestoredAtSite(String node) {
-    return RingHosts.isInstalled(ring, node) && tokensAndBackups.backup(node).isPresent();
+    return kind.isInstalled(node) && tokensAndBackups.backup(node).isPresent();
   }
 
   /**
@@ -134,21 +137,19 @@ public final class Restoring {
   /** Returns the steps for a node to which the custodians bring their cards. */
   private List<Step> restoreWithCards(String node, List<String> arguments, boolean replacesFiles) {
     List<Step> steps = new ArrayList<>();
-    if (replacesFiles && !RingHosts.isLocal(ring)) {
+    if (replacesFiles && !kind.isOnOneMachine()) {
       if (tokensAndBackups.devicesWithFailedToken().contains(node)) {
         steps.add(
-            Cures.at(
-                ring,
-                node,
-                Step.run("backup", "verify", "FILE", "--card", "CARD", "--card", "CARD")));
+            kind.at(
+                node, Step.run("backup", "verify", "FILE", "--card", "CARD", "--card", "CARD")));
       }
       steps.add(Cures.stop(tokensAndBackups, node));
     }
     steps.add(
         restoreCommand(node, Stream.concat(arguments.stream(), refreshOptions().stream()).toList())
-            .irreversibleBecause(replacesFiles && RingHosts.isLocal(ring) ? STOP_WARNING : "")
+            .irreversibleBecause(replacesFiles && kind.isOnOneMachine() ? STOP_WARNING : "")
             .approvedBy("the custodians of the backup of " + node));
-    steps.add(Cures.start(ring, node));
+    steps.add(kind.start(node));
     return steps;
   }
 
@@ -174,7 +175,7 @@ public final class Restoring {
   }
 
   private Step restoreCommand(String node, List<String> arguments) {
-    return Cures.at(ring, node, Cures.run("backup restore", arguments));
+    return kind.at(node, Cures.run("backup restore", arguments));
   }
 
   /** Returns just enough custodians to open the backup of each node. */
@@ -207,7 +208,7 @@ public final class Restoring {
     steps.add(confirm());
     // A renewal that fails would end the plan, and goes on by itself once its store works.
     if (tokensAndBackups.renews(first) && !tokensAndBackups.storeFails(first)) {
-      steps.add(Cures.at(ring, first, renewal).in(Stage.RENEWAL));
+      steps.add(kind.at(first, renewal).in(Stage.RENEWAL));
     }
     steps.add(Cures.REVIEW);
     steps.sort(Comparator.comparing(Step::stage));

@@ -7,31 +7,15 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Tells from a ring's record how its nodes are deployed: all on one machine or at sites, and which
- * of them share a host. A site is one operator's signing device with its companion nodes.
+ * Tells from a ring's record whether it has sites, and which of its nodes share a host. A site is
+ * one operator's signing device with its companion nodes.
  */
 public final class RingHosts {
   private RingHosts() {}
 
-  /** Returns true for a ring on one machine, whose commands create and start the nodes. */
-  public static boolean isLocal(Ring ring) {
-    return RingSites.names(ring).isEmpty()
-        && ring.inForce(Role.COORDINATOR).stream()
-            .allMatch(one -> one.address().startsWith("127."));
-  }
-
   /** Returns true if the ring consists of sites. */
   public static boolean hasSites(Ring ring) {
     return !RingSites.names(ring).isEmpty();
-  }
-
-  /**
-   * Returns true if the node belongs to a ring of sites, where systemd runs it as a user of its
-   * own.
-   */
-  public static boolean isInstalled(Ring ring, String node) {
-    return hasSites(ring)
-        && ring.party(node).filter(party -> party.role() != Role.REQUESTER).isPresent();
   }
 
   /** Returns true if two nodes share a host. Two sites with the same host name do not. */

@@ -38,8 +38,7 @@ public record TokensAndBackups(
 
   /** Returns true if a device on the node's host reports a token. */
   public boolean hasToken(String node) {
-    List<String> site =
-        RingHosts.isInstalled(ring, node) ? RingHosts.neighbours(ring, node) : List.of(node);
+    List<String> site = RingKind.of(ring).installedWith(node);
     return tokens.stream().map(DeviceToken::device).anyMatch(site::contains);
   }
 

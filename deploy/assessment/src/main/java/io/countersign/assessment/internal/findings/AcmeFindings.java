@@ -8,6 +8,7 @@ import io.countersign.assessment.internal.cures.Cures;
 import io.countersign.assessment.internal.facts.AcmeServerReport;
 import io.countersign.assessment.internal.facts.AuthorityFacts.Acme;
 import io.countersign.assessment.internal.facts.Observed;
+import io.countersign.assessment.internal.facts.RingKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,8 +56,9 @@ final class AcmeFindings {
             : "correct validator.conf: ";
     acme.refusing().forEach((node, why) -> cure.add(Step.byHand(correct + why).at(node)));
     acme.silent()
-        .forEach(
-            node -> cure.add(onSites ? Cures.enable(node) : Step.byHand("start " + node).at(node)));
+        .forEach(node ->
+            cure.add(
+                onSites ? RingKind.Servers.enable(node) : Step.byHand("start " + node).at(node)));
     if (acme.possible() < acme.needed()) {
       cure.add(
           Step.byHand("give more devices a quorum of machine approvers, as in docs/sign/acme.md")

@@ -9,7 +9,7 @@ import io.countersign.assessment.internal.Wording;
 import io.countersign.assessment.internal.cures.Cures;
 import io.countersign.assessment.internal.cures.CustodianChoice;
 import io.countersign.assessment.internal.cures.UnlockCure;
-import io.countersign.assessment.internal.facts.RingHosts;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.assessment.internal.facts.Shares;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyEpochs;
@@ -240,13 +240,12 @@ public final class BackupFindings {
     List<Step> steps = unlocking(renewals.values().stream().flatMap(Set::stream).toList());
     renewals.forEach((options, names) ->
         steps.add(Cures.run("backup", names, options.toArray(String[]::new)).administered()));
-    if (!RingHosts.isLocal(ring)) {
-      renewals.entrySet().stream()
-          .filter(one -> !one.getKey().contains(RENEW))
-          .flatMap(one -> one.getValue().stream())
-          .distinct()
-          .forEach(party -> steps.add(seal(ring, party)));
-    }
+    renewals.entrySet().stream()
+        .filter(one -> !one.getKey().contains(RENEW))
+        .flatMap(one -> one.getValue().stream())
+        .distinct()
+        .map(RingKind.of(ring)::sealBackup)
+        .forEach(steps::addAll);
     return steps;
   }
 

@@ -5,7 +5,7 @@ import io.countersign.assessment.internal.FindingCause;
 import io.countersign.assessment.internal.SignOfLife;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.cures.Cures;
-import io.countersign.assessment.internal.facts.RingHosts;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.assessment.internal.facts.Shares;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.StatusView;
@@ -78,10 +78,7 @@ public record BuildFindings(
             Step.byHand(
                 "install the package that %s has, for which 'countersign node software' begins with %s"
                     .formatted(model, build(model)))));
-    cure.addAll(
-        RingHosts.isInstalled(ring, device)
-            ? List.of(Step.system("systemctl", "restart", "countersign@*").at(device))
-            : List.of(Cures.stop(ring, device), Cures.start(ring, device)));
+    cure.addAll(RingKind.of(ring).restart(device));
     return new Finding(
         FindingCause.BUILD_DIFFERS,
         "device " + device,

@@ -7,7 +7,7 @@ import io.countersign.assessment.internal.SignOfLife;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.Wording;
 import io.countersign.assessment.internal.cures.Cures;
-import io.countersign.assessment.internal.facts.RingHosts;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.assessment.internal.facts.Shares;
 import io.countersign.coordinator.StatusView;
 import io.countersign.protocol.evidence.Delegations;
@@ -84,7 +84,7 @@ public final class CardFindings {
    */
   private List<Step> unlock(String name) {
     List<String> words = new ArrayList<>(List.of(name, "--card", "CARD"));
-    if (!RingHosts.isLocal(ring)) {
+    if (!RingKind.of(ring).isOnOneMachine()) {
       words.addAll(List.of("--connection", ring.name() + ".connection"));
     }
     Step consent = Cures.run("card unlock", words);

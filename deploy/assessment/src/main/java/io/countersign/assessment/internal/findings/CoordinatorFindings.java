@@ -13,6 +13,7 @@ import io.countersign.assessment.internal.facts.CoordinatorMargin;
 import io.countersign.assessment.internal.facts.CoordinatorReport;
 import io.countersign.assessment.internal.facts.CoordinatorReport.Member;
 import io.countersign.assessment.internal.facts.PartyState;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.assessment.internal.facts.TokensAndBackups;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -172,8 +173,8 @@ public record CoordinatorFindings(
             report.isGroup()
                 ? "if the others are leaving PostgreSQL, give it their 'countersign node regroup'; otherwise remove coordinator.database from its node.conf"
                 : "give its node.conf the coordinator.database of the others"),
-        Cures.stop(tokensAndBackups.ring(), member.name()).in(Stage.REPAIR),
-        Cures.start(tokensAndBackups.ring(), member.name()).in(Stage.REPAIR));
+        RingKind.of(tokensAndBackups.ring()).stop(member.name()).in(Stage.REPAIR),
+        RingKind.of(tokensAndBackups.ring()).start(member.name()).in(Stage.REPAIR));
   }
 
   /** Returns a finding if a coordinator lacks a setting that another one has. */

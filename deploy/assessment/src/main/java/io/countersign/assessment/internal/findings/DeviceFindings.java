@@ -10,7 +10,7 @@ import io.countersign.assessment.internal.cures.Cures;
 import io.countersign.assessment.internal.cures.Replacement;
 import io.countersign.assessment.internal.cures.Restoring;
 import io.countersign.assessment.internal.facts.PartyState;
-import io.countersign.assessment.internal.facts.RingHosts;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.assessment.internal.facts.Share;
 import io.countersign.assessment.internal.facts.Shares;
 import io.countersign.assessment.internal.facts.TokensAndBackups;
@@ -160,11 +160,11 @@ public final class DeviceFindings {
    * @param mayBeBehind true if it may know only a former coordinator
    */
   private Finding down(String device, boolean mayBeBehind) {
-    List<Step> cure = new ArrayList<>(List.of(Cures.start(ring, device)));
+    List<Step> cure = new ArrayList<>(List.of(RingKind.of(ring).start(device)));
     // The device answers only through its message server, so either may be down.
     ring.messageServerOf(device)
         .filter(server -> !server.revoked())
-        .ifPresent(server -> cure.add(Cures.start(ring, server.name())));
+        .ifPresent(server -> cure.add(RingKind.of(ring).start(server.name())));
     if (mayBeBehind) {
       Stream.of(
               Step.run("node", "welcome").at("administrator"),
@@ -267,8 +267,7 @@ public final class DeviceFindings {
    */
   private List<Step> afterNeighbours(String device, List<Step> replace) {
     String coordinator = shares.status().coordinator();
-    return RingHosts.isInstalled(ring, device)
-            && RingHosts.neighbours(ring, device).contains(coordinator)
+    return RingKind.of(ring).installedWith(device).contains(coordinator)
             && tokensAndBackups.renews(coordinator)
         ? Stream.concat(
                 Stream.of(
@@ -300,7 +299,7 @@ public final class DeviceFindings {
       return true;
     }
     boolean renewsOrIsAtSite =
-        tokensAndBackups.renews(device) || RingHosts.isInstalled(ring, device);
+        tokensAndBackups.renews(device) || RingKind.of(ring).isInstalled(device);
     boolean fileIsLikely = tokensAndBackups.hasConfirmedBackup(device) || mayWaitForToken(device);
     return renewsOrIsAtSite && (fileIsLikely || !isReplaceable());
   }
@@ -398,7 +397,7 @@ public final class DeviceFindings {
       List<Step> cure = new ArrayList<>();
       guard.get().sources().stream()
           .filter(source -> !ring.revokes(source))
-          .forEach(source -> cure.add(Cures.start(ring, source)));
+          .forEach(source -> cure.add(RingKind.of(ring).start(source)));
       if (!guard.get().satellites().isEmpty()) {
         cure.add(Step.run("device", "satellite", "on", device).onlyIf("it was switched off"));
       }

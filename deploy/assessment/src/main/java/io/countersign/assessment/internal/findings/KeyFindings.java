@@ -12,6 +12,7 @@ import io.countersign.assessment.internal.cures.Restoring;
 import io.countersign.assessment.internal.cures.UnlockCure;
 import io.countersign.assessment.internal.facts.BoundDevices;
 import io.countersign.assessment.internal.facts.OpenShares;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.assessment.internal.facts.Share;
 import io.countersign.assessment.internal.facts.Shares;
 import io.countersign.coordinator.CustodyView;
@@ -287,7 +288,7 @@ public final class KeyFindings {
         new ArrayList<>(Replacement.prepare(shares.tokensAndBackups(), model, device));
     List<String> arguments =
         new ArrayList<>(
-            List.of(Replacement.operand(ring, device), "--key", String.join(",", keys)));
+            List.of(RingKind.of(ring).operand(device), "--key", String.join(",", keys)));
     arguments.addAll(Replacement.additionOptions(shares.tokensAndBackups(), List.of(model)));
     cure.add(Cures.run("device add", arguments).administered().in(Stage.REFRESH));
     return Optional.of(

@@ -3,7 +3,7 @@ package io.countersign.assessment.internal.findings;
 import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.FindingCause;
 import io.countersign.assessment.internal.Wording;
-import io.countersign.assessment.internal.cures.Cures;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.Ring;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ public final class LaptopFindings {
             Wording.of("laptop", absent.stream().map(Laptop::name).toList()),
             hasMajority && isServed ? Finding.State.ADVICE : Finding.State.NEEDS_STEP,
             "absent; " + effect,
-            Cures.START_MEETING.at(absent.get(0).name()).onlyIf("its holder is here")));
+            RingKind.of(ring).start(absent.get(0).name()).onlyIf("its holder is here")));
     return result;
   }
 

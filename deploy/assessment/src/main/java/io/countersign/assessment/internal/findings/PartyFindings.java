@@ -10,7 +10,7 @@ import io.countersign.assessment.internal.Wording;
 import io.countersign.assessment.internal.cures.Cures;
 import io.countersign.assessment.internal.cures.Rebuilding;
 import io.countersign.assessment.internal.facts.PartyState;
-import io.countersign.assessment.internal.facts.RingHosts;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.assessment.internal.facts.TokensAndBackups;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.Ring;
@@ -81,7 +81,7 @@ public final class PartyFindings {
    * cures all need its host.
    */
   private Finding withInterim(Finding down, PartyState party) {
-    if (RingHosts.isLocal(ring) || !Rebuilding.isOnlyCoordinator(ring, party.name())) {
+    if (RingKind.of(ring).isOnOneMachine() || !Rebuilding.isOnlyCoordinator(ring, party.name())) {
       return down;
     }
     List<Step> cure = new ArrayList<>(down.cure());

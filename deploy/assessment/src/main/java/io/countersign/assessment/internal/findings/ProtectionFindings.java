@@ -7,7 +7,7 @@ import io.countersign.assessment.internal.Wording;
 import io.countersign.assessment.internal.cures.Cures;
 import io.countersign.assessment.internal.facts.Facts;
 import io.countersign.assessment.internal.facts.RecommendedRing;
-import io.countersign.assessment.internal.facts.RingHosts;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.assessment.internal.facts.TokensAndBackups;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
@@ -95,10 +95,7 @@ public final class ProtectionFindings {
     List<Step> cure = new ArrayList<>();
     if (!withoutBackup.isEmpty() && renewingPeers(ring, Role.DEVICE).isEmpty()) {
       cure.add(approveSingleBackups(withoutBackup));
-      if (!RingHosts.isLocal(ring)) {
-        withoutBackup.forEach(
-            name -> cure.add(Cures.at(ring, name, Step.run("backup", "seal", name))));
-      }
+      withoutBackup.forEach(name -> cure.addAll(RingKind.of(ring).sealBackup(name)));
     }
     unprotected.forEach(device -> cure.addAll(moveUnderToken(ring, device)));
     return Optional.of(
@@ -131,9 +128,9 @@ public final class ProtectionFindings {
   /** Returns the steps that encrypt a device's secrets under a token, which needs a restart. */
   public static List<Step> moveUnderToken(Ring ring, String device) {
     return List.of(
-        Cures.stop(ring, device),
+        RingKind.of(ring).stop(device),
         Cures.at(ring, device, Cures.run("node protect " + device, TokensAndBackups.TOKEN_OPTIONS)),
-        Cures.start(ring, device));
+        RingKind.of(ring).start(device));
   }
 
   /** Returns the nodes of a role, revoked ones too, for which the ring lists a renewing backup. */

@@ -9,6 +9,7 @@ import io.countersign.assessment.internal.Wording;
 import io.countersign.assessment.internal.cures.Cures;
 import io.countersign.assessment.internal.cures.UnlockCure;
 import io.countersign.assessment.internal.facts.RingHosts;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.assessment.internal.facts.Share;
 import io.countersign.assessment.internal.facts.Shares;
 import io.countersign.protocol.evidence.Custody;
@@ -85,8 +86,7 @@ public final class RenewalFindings {
   /** Returns the reason why a node's host could not renew its backup, whatever its store does. */
   private static Optional<Lag> obstacle(Shares shares, String node) {
     Ring ring = shares.ring();
-    String device =
-        RingHosts.isInstalled(ring, node) ? RingHosts.neighbours(ring, node).get(0) : node;
+    String device = RingKind.of(ring).installedWith(node).get(0);
     boolean hasFaultyShare =
         shares.livingAt(device).stream()
             .map(key -> shares.of(key, device))

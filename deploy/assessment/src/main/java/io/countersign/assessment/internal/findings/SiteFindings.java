@@ -6,6 +6,7 @@ import io.countersign.assessment.internal.Stage;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.cures.Cures;
 import io.countersign.assessment.internal.cures.Replacement;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
@@ -101,7 +102,7 @@ public record SiteFindings(Ring ring, List<CustodyView.Order> orders) {
         : with(
             finding,
             "is leaving the ring, and " + finding.text(),
-            List.of(Cures.start(ring, site).onlyIf("this lasts")));
+            List.of(RingKind.of(ring).start(site).onlyIf("this lasts")));
   }
 
   private Finding joining(Finding finding, String site) {

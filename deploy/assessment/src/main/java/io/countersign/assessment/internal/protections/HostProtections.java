@@ -3,6 +3,7 @@ package io.countersign.assessment.internal.protections;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.facts.Facts;
 import io.countersign.assessment.internal.facts.RingHosts;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.assessment.internal.findings.ProtectionFindings;
 import io.countersign.assessment.internal.findings.StoreFindings;
 import io.countersign.assessment.internal.protections.Protection.Kind;
@@ -153,7 +154,7 @@ final class HostProtections {
 
   /** Returns true for a ring on one machine, unless its owner has found a store for it. */
   private boolean hasNoPlaceForAStore() {
-    return RingHosts.isLocal(ring) && nodes.stream().noneMatch(this::renews);
+    return RingKind.of(ring).isOnOneMachine() && nodes.stream().noneMatch(this::renews);
   }
 
   private boolean renews(String node) {
@@ -176,7 +177,8 @@ final class HostProtections {
     Map<String, String> firstByHost = new LinkedHashMap<>();
     for (String node : candidates) {
       String host = RingHosts.host(ring.party(node).orElseThrow());
-      firstByHost.putIfAbsent(RingHosts.isLocal(ring) ? "" : host.isEmpty() ? node : host, node);
+      firstByHost.putIfAbsent(
+          RingKind.of(ring).isOnOneMachine() ? "" : host.isEmpty() ? node : host, node);
     }
     return List.copyOf(firstByHost.values());
   }

@@ -5,10 +5,10 @@ import io.countersign.assessment.internal.Wording;
 import io.countersign.assessment.internal.cures.Cures;
 import io.countersign.assessment.internal.facts.Facts;
 import io.countersign.assessment.internal.facts.RecommendedRing;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.assessment.internal.findings.UpgradeFindings;
 import io.countersign.assessment.internal.protections.Protection.Kind;
 import io.countersign.assessment.internal.protections.Protection.State;
-import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.MachineRule;
@@ -45,7 +45,7 @@ public record Protections(String ring, long record, List<Protection> protections
   public static Protections of(Facts facts, Map<String, ? extends Set<String>> groupsByKey) {
     Ring ring = facts.ring();
     HostProtections hosts = new HostProtections(facts);
-    boolean isOnline = Laptop.in(ring).isEmpty();
+    boolean isOnline = RingKind.of(ring).isOnline();
     return new Protections(
         ring.name(),
         ring.sequence(),

@@ -1,6 +1,6 @@
 package io.countersign.service.internal.node;
 
-import io.countersign.assessment.internal.facts.RingHosts;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.client.internal.Unwrapping;
@@ -177,7 +177,7 @@ public final class ServiceNode implements AutoCloseable {
             new FactSource(
                 node,
                 part.folder(),
-                RingHosts.isInstalled(ring, node),
+                RingKind.of(ring).isInstalled(node),
                 policy,
                 silence,
                 audit::halted,

@@ -7,7 +7,7 @@ import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.assessment.internal.NotableRequests;
 import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.assessment.internal.facts.Facts;
-import io.countersign.assessment.internal.facts.RingHosts;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.assessment.internal.facts.SavedShares;
 import io.countersign.assessment.internal.findings.ProtectionFindings;
 import io.countersign.coordinator.LocksView;
@@ -110,7 +110,9 @@ final class OrderCheck {
     if (!withoutBackup.isEmpty()) {
       notes.add(
           "WARNING: the ring's renewing backups do not cover new nodes. Afterwards run 'countersign backup %s --renew --custodians NAMES --need 2', and on a new host '%scountersign backup seal --follow --via COMMAND'."
-              .formatted(String.join(" ", withoutBackup), RingHosts.isLocal(ring) ? "" : "sudo "));
+              .formatted(
+                  String.join(" ", withoutBackup),
+                  RingKind.of(ring).isOnOneMachine() ? "" : "sudo "));
     }
     return notes;
   }

@@ -12,7 +12,7 @@ import io.countersign.admin.internal.changes.party.DeviceRequest;
 import io.countersign.admin.internal.changes.party.JoinRequest;
 import io.countersign.admin.internal.changes.party.PartyChanges;
 import io.countersign.admin.internal.hosts.CoordinatorStore;
-import io.countersign.protocol.ceremony.Laptop;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.record.RingSites;
@@ -154,7 +154,7 @@ public final class RemoteDevices {
     if (names.stream().anyMatch(name -> RingSites.isSite(ring, name))) {
       updater.progress("run it with sudo. The other sites' hosts need no command");
     }
-    if (!apis.isEmpty() && Laptop.in(ring).isEmpty()) {
+    if (!apis.isEmpty() && RingKind.of(ring).isOnline()) {
       updater.progress(CoordinatorStore.of(updater).installationAdvice());
       updater.progress(
           "other requesters learn the new coordinator's address with: countersign node install "

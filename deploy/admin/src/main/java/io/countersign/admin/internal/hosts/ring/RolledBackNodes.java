@@ -7,7 +7,7 @@ import io.countersign.assessment.internal.FindingCause;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.Wording;
 import io.countersign.assessment.internal.cures.Cures;
-import io.countersign.assessment.internal.facts.RingHosts;
+import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -90,7 +90,9 @@ public final class RolledBackNodes {
             Wording.subject(party.get()),
             State.NEEDS_STEP,
             "has halted, because its directory is an older copy. Put back the newest, or accept the loss",
-            RingHosts.isLocal(ring) ? List.of(accept) : List.of(Cures.stop(ring, node), accept)));
+            RingKind.of(ring).isOnOneMachine()
+                ? List.of(accept)
+                : List.of(RingKind.of(ring).stop(node), accept)));
   }
 
   /** Reads the log without its lock, which a starting node needs. */
