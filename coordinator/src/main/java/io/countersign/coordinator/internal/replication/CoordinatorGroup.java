@@ -302,7 +302,11 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
 
   /** Returns the status that this coordinator reports to the others. */
   MemberStatus status() {
-    return lifecycle.status(this::dutyOf, peers.heard()).with(restore, disk.report());
+    return lifecycle
+        .status(this::dutyOf)
+        .heard(peers.heard())
+        .storage(restore, disk.report())
+        .build();
   }
 
   private Duty dutyOf(RaftMember member) {

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -96,47 +95,42 @@ final class MemberLifecycle implements AutoCloseable {
   }
 
   /**
-   * Returns the status that this coordinator reports to the others.
+   * Begins the status that this coordinator reports to the others.
    *
    * @param duty gives the duty of a running member
-   * @param heard see {@link MemberStatus#heard}
    */
-  MemberStatus status(Function<RaftMember, MemberStatus.Duty> duty, Map<String, Long> heard) {
-    long record = setup.ring().sequence();
-    long clock = setup.clock().millis();
-    String terms = order.map(RegroupOrder::terms).orElse("");
-    Optional<RunningMember> current = running;
-    String problem = damage.isEmpty() && current.isPresent() ? logDamage : damage;
-    if (current.isEmpty()) {
-      Optional<MemberFolder.Identity> idle = idleIdentity;
-      String obstacle = problem.isEmpty() ? databaseImport.problem() : problem;
-      if (stageWhileStopped == Stage.REPAIRING && !repairer.problem().isEmpty()) {
-        obstacle += "; " + repairer.problem();
-      }
-      return MemberStatus.withoutServer(
-              stageWhileStopped, record, clock, setup.apiPort(), heard, obstacle)
-          .withOrder(
-              terms,
-              idle.map(MemberFolder.Identity::id).orElse(""),
-              idle.map(MemberFolder.Identity::group).orElse(""));
-    }
-    RaftMember member = current.get().member();
+  MemberStatus.Builder status(Function<RaftMember, MemberStatus.Duty> duty) {
+    Optional<RegroupOrder> ordered = order;
+    MemberStatus.Builder status =
+        running.map(current -> runningStatus(current, duty)).orElseGet(this::stoppedStatus);
+    return ordered.map(status::order).orElse(status);
+  }
+
+  private MemberStatus.Builder runningStatus(
+      RunningMember current, Function<RaftMember, MemberStatus.Duty> duty) {
+    String problem = damage.isEmpty() ? logDamage : damage;
+    RaftMember member = current.member();
     MemberStatus.Voters voters = member.voters();
     Stage stage = voters.ids().contains(member.id()) ? Stage.VOTER : Stage.JOINING;
-    return new MemberStatus(
-        problem.isEmpty() ? stage : Stage.DAMAGED,
-        member.id(),
-        member.group(),
-        duty.apply(member),
-        member.term(),
-        member.committed(),
-        voters,
-        record,
-        clock,
-        setup.apiPort(),
-        heard,
-        problem.isEmpty() ? current.get().copies().problem() : problem,
-        terms);
+    return statusIn(problem.isEmpty() ? stage : Stage.DAMAGED)
+        .identity(member.id(), member.group())
+        .server(duty.apply(member), member.term(), member.committed(), voters)
+        .problem(problem.isEmpty() ? current.copies().problem() : problem);
+  }
+
+  private MemberStatus.Builder stoppedStatus() {
+    String problem = damage.isEmpty() ? databaseImport.problem() : damage;
+    Optional<MemberFolder.Identity> idle = idleIdentity;
+    if (stageWhileStopped == Stage.REPAIRING && !repairer.problem().isEmpty()) {
+      problem += "; " + repairer.problem();
+    }
+    MemberStatus.Builder status = statusIn(stageWhileStopped).problem(problem);
+    return idle.map(own -> status.identity(own.id(), own.group())).orElse(status);
+  }
+
+  private MemberStatus.Builder statusIn(Stage stage) {
+    return new MemberStatus.Builder(
+        stage, setup.ring().sequence(), setup.clock().millis(), setup.apiPort());
   }
 
   /**

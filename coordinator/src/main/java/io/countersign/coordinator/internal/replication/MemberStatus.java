@@ -46,39 +46,6 @@ public record MemberStatus(
     disk = Objects.requireNonNullElse(disk, DiskReport.NONE);
   }
 
-  /** Creates the status of a coordinator that was never restored, and whose disk is sound. */
-  public MemberStatus(
-      Stage stage,
-      String id,
-      String group,
-      Duty duty,
-      long term,
-      long committed,
-      Voters voters,
-      long record,
-      long clock,
-      int apiPort,
-      Map<String, Long> heard,
-      String problem,
-      String order) {
-    this(
-        stage,
-        id,
-        group,
-        duty,
-        term,
-        committed,
-        voters,
-        record,
-        clock,
-        apiPort,
-        heard,
-        problem,
-        order,
-        "",
-        DiskReport.NONE);
-  }
-
   /** How far a coordinator has come on its way into the group. */
   public enum Stage {
     /** It uses PostgreSQL, and so belongs in no group. */
@@ -132,51 +99,75 @@ public record MemberStatus(
     static final Voters NONE = new Voters(List.of(), -1);
   }
 
-  /** Returns the status of a coordinator that runs no Raft server. */
-  static MemberStatus withoutServer(
-      Stage stage, long record, long clock, int apiPort, Map<String, Long> heard, String problem) {
-    return new MemberStatus(
-        stage,
-        "",
-        "",
-        Duty.UNREADY,
-        0,
-        -1,
-        Voters.NONE,
-        record,
-        clock,
-        apiPort,
-        heard,
-        problem,
-        "");
-  }
-
   /**
-   * Returns this status with an order, and with the id and group that it has without running a
-   * server.
+   * Builds a status from its parts. Without further ones, it is that of a coordinator with no id,
+   * no Raft server, no order and no problem.
    */
-  MemberStatus withOrder(String terms, String formerId, String formerGroup) {
-    return new MemberStatus(
-        stage,
-        formerId,
-        formerGroup,
-        duty,
-        term,
-        committed,
-        voters,
-        record,
-        clock,
-        apiPort,
-        heard,
-        problem,
-        terms);
-  }
+  static final class Builder {
+    private final Stage stage;
+    private final long record;
+    private final long clock;
+    private final int apiPort;
+    private String id = "";
+    private String group = "";
+    private Duty duty = Duty.UNREADY;
+    private long term;
+    private long committed = -1;
+    private Voters voters = Voters.NONE;
+    private Map<String, Long> heard = Map.of();
+    private String problem = "";
+    private String order = "";
+    private String restore = "";
+    private DiskReport disk = DiskReport.NONE;
 
-  /** Returns this status with the id of a restore, and the state of the disk. */
-  MemberStatus with(String restoreId, DiskReport report) {
-    return new MemberStatus(
-        stage, id, group, duty, term, committed, voters, record, clock, apiPort, heard, problem,
-        order, restoreId, report);
+    Builder(Stage stage, long record, long clock, int apiPort) {
+      this.stage = stage;
+      this.record = record;
+      this.clock = clock;
+      this.apiPort = apiPort;
+    }
+
+    Builder identity(String id, String group) {
+      this.id = id;
+      this.group = group;
+      return this;
+    }
+
+    /** Sets what only a running Raft server knows. */
+    Builder server(Duty duty, long term, long committed, Voters voters) {
+      this.duty = duty;
+      this.term = term;
+      this.committed = committed;
+      this.voters = voters;
+      return this;
+    }
+
+    Builder heard(Map<String, Long> heard) {
+      this.heard = heard;
+      return this;
+    }
+
+    Builder problem(String problem) {
+      this.problem = problem;
+      return this;
+    }
+
+    Builder order(RegroupOrder order) {
+      this.order = order.terms();
+      return this;
+    }
+
+    Builder storage(String restore, DiskReport disk) {
+      this.restore = restore;
+      this.disk = disk;
+      return this;
+    }
+
+    MemberStatus build() {
+      return new MemberStatus(
+          stage, id, group, duty, term, committed, voters, record, clock, apiPort, heard, problem,
+          order, restore, disk);
+    }
   }
 
   /**

@@ -48,7 +48,7 @@ public final class NonMemberService implements PeerService {
     lastCalls.put(
         caller, new Call(MemberStatus.read(caller, request).stage(), MonotonicTime.now()));
     return Json.write(
-        MemberStatus.withoutServer(stage, ring.sequence(), clock.millis(), apiPort, Map.of(), ""));
+        new MemberStatus.Builder(stage, ring.sequence(), clock.millis(), apiPort).build());
   }
 
   /** Returns a coordinator that has reported in the last minute that it votes in a group. */

@@ -17,9 +17,14 @@ class GroupReportTest {
   private static final MemberStatus LEADER = status(Stage.VOTER, "a", Duty.SERVING, 5000);
 
   private static MemberStatus status(Stage stage, String id, Duty duty, long committed) {
+    return builder(stage, id, duty, committed).build();
+  }
+
+  private static MemberStatus.Builder builder(Stage stage, String id, Duty duty, long committed) {
     var voters = new MemberStatus.Voters(List.of("a", "b", "c"), 1);
-    return new MemberStatus(
-        stage, id, "group", duty, 1, committed, voters, 3, 0, 7443, Map.of(), "", "");
+    return new MemberStatus.Builder(stage, 3, 0, 7443)
+        .identity(id, "group")
+        .server(duty, 1, committed, voters);
   }
 
   private static CoordinatorReport report(MemberStatus a, MemberStatus b) {
@@ -46,7 +51,7 @@ class GroupReportTest {
   @Test
   void aStandbysRestoreIsPassedOn() {
     MemberStatus restored =
-        status(Stage.VOTER, "b", Duty.READY, 5000).with("0123", DiskReport.NONE);
+        builder(Stage.VOTER, "b", Duty.READY, 5000).storage("0123", DiskReport.NONE).build();
 
     assertThat(report(LEADER, restored).members())
         .map(Member::restore)

@@ -27,13 +27,17 @@ class MembershipTest {
     return new Membership(self, all, own, peers, Optional.empty());
   }
 
+  private static MemberStatus.Builder status(Stage stage) {
+    return new MemberStatus.Builder(stage, 0, 0, 1);
+  }
+
   private static MemberStatus outside(Stage stage) {
-    return MemberStatus.withoutServer(stage, 0, 0, 1, Map.of(), "");
+    return status(stage).build();
   }
 
   private static MemberStatus member(
       Stage stage, String id, String group, Duty duty, Voters voters) {
-    return new MemberStatus(stage, id, group, duty, 1, 9, voters, 0, 0, 1, Map.of(), "broken", "");
+    return status(stage).identity(id, group).server(duty, 1, 9, voters).problem("broken").build();
   }
 
   private static MemberStatus voter(String id, Duty duty) {
@@ -111,8 +115,11 @@ class MembershipTest {
   void oneFollowersWordCostsNoRunningMemberItsLog() {
     Function<Duty, MemberStatus> liar =
         duty ->
-            new MemberStatus(
-                Stage.VOTER, AMS, "g", duty, 1, 9, THREE, 0, 0, 1, Map.of(PAR, 99L), "", "");
+            status(Stage.VOTER)
+                .identity(AMS, "g")
+                .server(duty, 1, 9, THREE)
+                .heard(Map.of(PAR, 99L))
+                .build();
     MemberStatus own = voter(PAR, Duty.READY);
 
     for (Duty claimed : Duty.values()) {
@@ -162,7 +169,7 @@ class MembershipTest {
   }
 
   private static MemberStatus regrouping(String id, RegroupOrder order) {
-    return outside(Stage.REGROUPING).withOrder(order.terms(), id, "g");
+    return status(Stage.REGROUPING).identity(id, "g").order(order).build();
   }
 
   private static Membership.Step regroup(

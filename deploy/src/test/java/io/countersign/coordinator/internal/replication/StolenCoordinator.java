@@ -123,8 +123,7 @@ public final class StolenCoordinator {
 
   /** Returns the statuses of the two other coordinators, that of the serving one last. */
   private List<MemberStatus> awaitServing() throws IOException, InterruptedException {
-    byte[] own =
-        Json.write(MemberStatus.withoutServer(MemberStatus.Stage.EMPTY, 0, 0, 0, Map.of(), ""));
+    byte[] own = Json.write(new MemberStatus.Builder(MemberStatus.Stage.EMPTY, 0, 0, 0).build());
     for (int tries = 0; tries < TRIES; tries++) {
       List<MemberStatus> members = new ArrayList<>();
       List<String> failures = new ArrayList<>();
