@@ -86,8 +86,9 @@ record GroupReport(GroupState state, Optional<MemberStatus> earlier) {
     Collection<MemberStatus> all = state.answering().values();
     List<Stage> withData =
         all.stream().map(MemberStatus::stage).filter(stage -> stage != Stage.EMPTY).toList();
-    return withData.isEmpty()
-        || withData.equals(List.of(Stage.OWN_JOURNAL))
-        || all.stream().anyMatch(status -> status.voters().ids().size() == 1);
+    boolean areAllEmpty = withData.isEmpty();
+    boolean isFounderAboutToStart = withData.equals(List.of(Stage.OWN_JOURNAL));
+    boolean isFounderOnlyVoter = all.stream().anyMatch(status -> status.voters().ids().size() == 1);
+    return areAllEmpty || isFounderAboutToStart || isFounderOnlyVoter;
   }
 }
