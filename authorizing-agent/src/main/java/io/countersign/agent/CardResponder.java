@@ -113,7 +113,12 @@ final class CardResponder {
             .map(HostedAgent::card)
             .filter(one -> one.name().equals(question.party()))
             .findFirst();
-    if (card.isEmpty() || !question.wellFormed() || !rehearsing.compareAndSet(false, true)) {
+    boolean isAnswerable = card.isPresent() && question.wellFormed();
+    if (!isAnswerable) {
+      return Behaviors.same();
+    }
+    boolean isBusy = rehearsing.getAndSet(true);
+    if (isBusy) {
       return Behaviors.same();
     }
     LogEntry entry =
