@@ -17,6 +17,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -245,6 +246,7 @@ class UntrustedPeerIT {
     Node victim = all.other(leader, member);
     victim.stop();
     FileTrees.delete(victim.folder);
+    AtomicBoolean tampered = new AtomicBoolean();
     leader.tamper =
         request -> {
           var forged = InstallSnapshotRequestProto.parseFrom(request).toBuilder();
@@ -252,12 +254,14 @@ class UntrustedPeerIT {
               .getSnapshotChunkBuilder()
               .setRequestId("x/../../../../../../escaped")
               .addFileChunks(FileChunkProto.newBuilder().setFilename("sm/escaped"));
+          tampered.set(true);
           return forged.build().toByteArray();
         };
 
     all.startAll();
 
     all.awaitEqualTo(leader);
+    assertThat(tampered).as("the leader has offered a forged snapshot").isTrue();
     try (Stream<Path> files = Files.walk(root)) {
       assertThat(files.map(Path::toString)).noneMatch(name -> name.contains("escaped"));
     }
