@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 class StolenSiteIT {
   private static final SiteRecords RECORDS = new SiteRecords();
   private static final String FRA = TestRing.COORDINATOR;
+  private static final String ADMINISTRATOR = "administrator";
   private final Ring before = RECORDS.withCoordinators(RECORDS.founded());
   private final Ring ring = before.snapshot();
 
@@ -66,27 +67,86 @@ class StolenSiteIT {
     assertThat(found.findings()).map(Finding::subject).noneMatch(one -> one.matches("\\w+ par-.*"));
     assertThat(found.findings()).filteredOn(one -> one.has(FindingCause.SITE_SHUT_OUT)).hasSize(1);
     assertThat(found.plan()).noneMatch(step -> step.line().matches(".*(countersign@par|--undo).*"));
-    assertThat(found.plan())
-        .filteredOn(step -> !step.command().isEmpty())
-        .map(step -> step.on() + ": " + SiteCommands.Call.parse(step.command()).command())
-        .startsWith(
-            "fra: pause",
-            "ams: pause",
-            "fra: member shut-out",
-            "ams: member shut-out",
-            "administrator: member shut-out",
-            FRA + ": node regroup",
-            "ams-coordinator: node regroup",
-            "administrator: member connection",
-            "administrator: node welcome",
-            "par: ring rebuild",
-            "administrator: node replace",
-            "administrator: node welcome",
-            "par: ring rebuild",
-            "administrator: member connection",
-            "administrator: key public",
-            "fra: resume",
-            "ams: resume");
+  }
+
+  @Test
+  void eachStepIsTakenOnceOnEachMachineThatNeedsIt() {
+    assertThat(machinesOf("pause")).containsExactlyInAnyOrder("fra", "ams");
+    assertThat(machinesOf("member shut-out"))
+        .containsExactlyInAnyOrder("fra", "ams", ADMINISTRATOR);
+    assertThat(machinesOf("node regroup")).containsExactly(FRA, "ams-coordinator");
+    assertThat(machinesOf("resume")).containsExactlyInAnyOrder("fra", "ams");
+    assertThat(machinesOf("node replace")).containsExactly(ADMINISTRATOR);
+    assertThat(machinesOf("key public")).containsExactly(ADMINISTRATOR);
+  }
+
+  @Test
+  void theThiefIsCutOffBeforeAnythingIsApproved() {
+    List<String> commands = commands();
+
+    assertThat(commands.lastIndexOf("pause")).isLessThan(commands.indexOf("member shut-out"));
+    assertThat(commands.lastIndexOf("member shut-out"))
+        .isLessThan(commands.indexOf("node regroup"));
+    assertThat(commands.lastIndexOf("node regroup"))
+        .isLessThan(commands.indexOf("member connection"));
+    assertThat(commands.indexOf("member connection")).isLessThan(commands.indexOf("node welcome"));
+  }
+
+  @Test
+  void theNewHostGetsAFreshRecordBeforeAndAfterItsApproval() {
+    assertThat(commands())
+        .containsSequence("node welcome", "ring rebuild", "node replace")
+        .containsSequence("node replace", "node welcome", "ring rebuild");
+    assertThat(machinesOf("node welcome")).hasSize(2).containsOnly(ADMINISTRATOR);
+    assertThat(machinesOf("ring rebuild")).hasSize(2).containsOnly("par");
+  }
+
+  @Test
+  void signingResumesOnlyOnceNoFileTrustsTheThief() {
+    List<String> commands = commands();
+
+    assertThat(commands.subList(commands.lastIndexOf("ring rebuild"), commands.indexOf("resume")))
+        .containsSubsequence("member connection", "key public");
+    assertThat(machinesOf("member connection")).containsOnly(ADMINISTRATOR);
+  }
+
+  @Test
+  void nothingElseIsDoneWhileSigningIsPaused() {
+    assertThat(commands())
+        .isSubsetOf(
+            "pause",
+            "member shut-out",
+            "node regroup",
+            "member connection",
+            "node welcome",
+            "ring rebuild",
+            "node replace",
+            "key public",
+            "resume");
+  }
+
+  /** Returns the plan's steps that are commands, up to the last that resumes signing. */
+  private List<Step> untilResumed() {
+    List<Step> steps =
+        serving(ring).plan().stream().filter(step -> !step.command().isEmpty()).toList();
+    int last = steps.stream().map(StolenSiteIT::commandOf).toList().lastIndexOf("resume");
+    assertThat(last).as("the place of the last 'resume'").isPositive();
+    return steps.subList(0, last + 1);
+  }
+
+  private List<String> commands() {
+    return untilResumed().stream().map(StolenSiteIT::commandOf).toList();
+  }
+
+  private List<String> machinesOf(String command) {
+    return untilResumed().stream()
+        .filter(step -> commandOf(step).equals(command))
+        .map(Step::on)
+        .toList();
+  }
+
+  private static String commandOf(Step step) {
+    return SiteCommands.Call.parse(step.command()).command();
   }
 
   @Test
