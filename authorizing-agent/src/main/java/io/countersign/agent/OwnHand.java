@@ -1,5 +1,6 @@
 package io.countersign.agent;
 
+import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
@@ -235,8 +236,10 @@ public final class OwnHand {
       }
       if (offer.isEmpty()) {
         notes.accept(
-            device
-                + " is down or still starting, so your approval cannot unlock its share. If the request needs it, approve again when it is back");
+            "%s is %s, so your approval cannot unlock its share. If the request needs it, approve again when it is back"
+                .formatted(
+                    device,
+                    Laptop.in(ring).isEmpty() ? "down or still starting" : "not at the meeting"));
         continue;
       }
       try {

@@ -1,5 +1,6 @@
 package io.countersign.assessment.internal;
 
+import io.countersign.agent.Card;
 import io.countersign.protocol.ceremony.Laptop;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.AccessPolicy;
@@ -64,6 +65,11 @@ public final class LaptopRecords {
   /** Returns the identity key of a laptop's requester. */
   public IdentitySigner requesterOf(Laptop laptop) {
     return records.identityOf(laptop.requester());
+  }
+
+  /** Returns the card of a laptop's holder. */
+  public Card cardOf(Laptop laptop) {
+    return Card.of(laptop.holder(), records.cardOf(laptop.holder()));
   }
 
   /** Returns the ring after a change, which the real rules for records must accept. */

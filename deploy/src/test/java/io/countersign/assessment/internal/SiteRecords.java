@@ -25,6 +25,7 @@ import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
+import java.security.KeyPair;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -145,6 +146,10 @@ public final class SiteRecords {
   /** Returns the identity key of a party from {@link #keysOf}. */
   IdentitySigner identityOf(String party) {
     return resharing.identity(party);
+  }
+
+  KeyPair cardOf(String person) {
+    return people.card(person);
   }
 
   /** Retires the site that a host has. */

@@ -9,20 +9,35 @@ import io.countersign.admin.internal.changes.device.Order;
 import io.countersign.admin.internal.changes.policy.Changes;
 import io.countersign.admin.internal.setup.ceremony.KeyTable;
 import io.countersign.admin.internal.setup.ceremony.Table;
+import io.countersign.agent.Card;
+import io.countersign.agent.OwnHand;
 import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.FindingCause;
 import io.countersign.assessment.internal.LaptopRecords;
 import io.countersign.assessment.internal.SignOfLife;
+import io.countersign.assessment.internal.SignsOfLife;
 import io.countersign.assessment.internal.SiteRecords;
 import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.TestReports;
+import io.countersign.assessment.internal.facts.CoordinatorReport;
+import io.countersign.assessment.internal.facts.CoordinatorReport.Member;
+import io.countersign.assessment.internal.facts.TokensAndBackups;
 import io.countersign.protocol.ceremony.Laptop;
+import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +91,64 @@ class LaptopRingIT {
         .filteredOn(one -> one.has(FindingCause.LAPTOP_ABSENT))
         .singleElement()
         .matches(one -> one.state() == fault && !one.text().contains("can sign"));
+  }
+
+  @Test
+  void anAbsentLaptopIsFetchedBeforeANewGroupIsStarted() {
+    CoordinatorReport report =
+        new CoordinatorReport(
+            CoordinatorReport.VERSION,
+            "ada-laptop-coordinator",
+            CoordinatorReport.GROUP,
+            /* forming= */ false,
+            List.of(
+                new Member("ada-laptop-coordinator", Member.READY, 7, ""),
+                new Member("bo-laptop-coordinator", Member.JOINING, -1, ""),
+                new Member("cy-laptop-coordinator", Member.SILENT, -1, "")));
+
+    Assessment found =
+        Assessment.ofCoordinators(TokensAndBackups.of(RING), SignsOfLife.NONE, report);
+
+    assertThat(found.plan()).anyMatch(step -> step.command().contains("regroup"));
+    assertThat(found.plan().getFirst())
+        .returns("countersign key meeting start ADDRESS", Step::line)
+        .returns("cy-laptop", Step::on);
+    assertThat(found.findings().getFirst()).matches(one -> one.has(FindingCause.LAPTOP_ABSENT));
+  }
+
+  @Test
+  void anApproverIsToldThatALaptopIsNotAtTheMeeting() {
+    Laptop asking = Laptop.of("bo");
+    Octets document = Octets.of(new byte[] {1, 2, 3});
+    Instant now = Instant.now();
+    IdentitySigner requester = RECORDS.requesterOf(asking);
+    SignedRequest request =
+        SignedRequest.sign(
+            new SigningRequest(
+                SigningRequest.VERSION,
+                TestRing.MAIN,
+                "document",
+                SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256.label(),
+                "any",
+                document.sha256().hex(),
+                document.length(),
+                "document.txt",
+                SigningRequest.FORM_CONTENT,
+                asking.requester(),
+                now.getEpochSecond(),
+                now.getEpochSecond() + 3600,
+                "01".repeat(16)),
+            requester.publicKey().serial(),
+            requester::sign);
+    List<String> notes = new ArrayList<>();
+
+    try (Card card = RECORDS.cardOf(Laptop.of("ada"))) {
+      new OwnHand(RING, card, () -> now)
+          .answers(
+              request.id(), request.jws().text(), document, Map.of("cy-laptop", ""), notes::add);
+    }
+
+    assertThat(notes).singleElement().asString().startsWith("cy-laptop is not at the meeting,");
   }
 
   @Test

@@ -2,6 +2,8 @@ package io.countersign.assessment.internal.findings;
 
 import io.countersign.assessment.internal.Finding;
 import io.countersign.assessment.internal.FindingCause;
+import io.countersign.assessment.internal.Stage;
+import io.countersign.assessment.internal.Step;
 import io.countersign.assessment.internal.Wording;
 import io.countersign.assessment.internal.facts.RingKind;
 import io.countersign.protocol.ceremony.Laptop;
@@ -35,7 +37,6 @@ public final class LaptopFindings {
                     laptop -> isDeviceDown(laptop, finding) || isCoordinatorDown(laptop, finding)));
     int present = all.size() - absent.size();
     boolean hasMajority = 2 * present > all.size();
-    // An absent laptop may bring the missing vote, which is better than starting a new group.
     boolean isServed =
         findings.stream().noneMatch(finding -> finding.has(FindingCause.NO_COORDINATOR_SERVES));
     String effect;
@@ -46,13 +47,16 @@ public final class LaptopFindings {
     } else {
       effect = "one more is needed if a present laptop's coordinator has no vote";
     }
-    result.add(
+    Step join = RingKind.of(ring).start(absent.get(0).name()).onlyIf("its holder is here");
+    Finding absence =
         Finding.of(
             FindingCause.LAPTOP_ABSENT,
             Wording.of("laptop", absent.stream().map(Laptop::name).toList()),
             hasMajority && isServed ? Finding.State.ADVICE : Finding.State.NEEDS_STEP,
             "absent; " + effect,
-            RingKind.of(ring).start(absent.get(0).name()).onlyIf("its holder is here")));
+            isServed ? join : join.in(Stage.REPAIR));
+    // An absent laptop may bring the missing vote, which is better than starting a new group.
+    result.add(isServed ? result.size() : 0, absence);
     return result;
   }
 
