@@ -61,7 +61,7 @@ close_table
 first_signature
 stage "three coordinators run"
 serve_at "$(primary)"
-measure_distance 6
+measure_distance 7
 cut_off_serving "$(replica async)" "the serving coordinator"
 cut_off_serving "$(primary)" "the serving coordinator and the primary database"
 destroy_primary
