@@ -114,11 +114,6 @@ public record AccessPolicy(
     public Machine {
       rules = List.copyOf(rules);
     }
-
-    /** Returns the first rule that allows a request, ignoring its hourly limit. */
-    public Optional<MachineRule> ruleFor(SigningRequest request) {
-      return rules.stream().filter(rule -> rule.allows(request)).findFirst();
-    }
   }
 
   /**

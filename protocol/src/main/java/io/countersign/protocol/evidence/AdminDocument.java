@@ -75,15 +75,6 @@ public record AdminDocument(long sequence, Octets previous, List<Ring.KeySet> fu
    *
    * @throws EvidenceException if it is not a valid next record
    */
-  public static RingRecord proposed(byte[] octets, Ring ring) {
-    return ring.view().nextUnsigned(parse(octets)).record;
-  }
-
-  /**
-   * Like {@link #proposed}, with the access policy.
-   *
-   * @throws EvidenceException if it is not a valid next record
-   */
   public static Configuration proposedConfiguration(byte[] octets, Ring ring) {
     return ring.view().nextUnsigned(parse(octets)).configuration();
   }

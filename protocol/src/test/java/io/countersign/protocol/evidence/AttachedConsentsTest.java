@@ -57,7 +57,7 @@ class AttachedConsentsTest extends PeopleRingFixture {
     Configuration wider = people.add(change(), "eve", DEVICES).configuration(now);
     byte[] document = RecordDraft.of(ring, wider, ATTACHED, 5, 1 << 20).unsigned().octets();
 
-    assertThatThrownBy(() -> AdminDocument.proposed(document, ring))
+    assertThatThrownBy(() -> AdminDocument.proposedConfiguration(document, ring))
         .hasMessageContaining("has not consented");
   }
 }

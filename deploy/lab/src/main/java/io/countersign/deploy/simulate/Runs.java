@@ -30,19 +30,9 @@ public record Runs(long from, long seeds, long signed, List<Outcome> broken, lon
   /**
    * Runs seeds on several threads until all are done, the time is up, or too many have failed.
    *
+   * @param simulation runs one seed
    * @param mostBroken the number of failed seeds after which no more are started
    * @param done receives the number of finished seeds, from any thread
-   */
-  public static Runs of(
-      long from, long seeds, int threads, Duration most, int mostBroken, LongConsumer done)
-      throws InterruptedException {
-    return of(seed -> Simulation.run(seed, null), from, seeds, threads, most, mostBroken, done);
-  }
-
-  /**
-   * Like {@link #of(long, long, int, Duration, int, LongConsumer)}, for any kind of simulation.
-   *
-   * @param simulation runs one seed
    */
   public static Runs of(
       LongFunction<Outcome> simulation,

@@ -69,7 +69,15 @@ class SimulationIT {
 
   private static void hunt() throws InterruptedException {
     int threads = Runtime.getRuntime().availableProcessors();
-    Runs runs = Runs.of(1, HUNTED_SEEDS, threads, Duration.ofHours(1), 1, done -> {});
+    Runs runs =
+        Runs.of(
+            seed -> Simulation.run(seed, null),
+            1,
+            HUNTED_SEEDS,
+            threads,
+            Duration.ofHours(1),
+            1,
+            done -> {});
 
     assertThat(runs.broken().stream().map(Outcome::shown)).isEmpty();
   }

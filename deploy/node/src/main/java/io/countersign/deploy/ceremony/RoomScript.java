@@ -32,9 +32,6 @@ import java.util.stream.Collectors;
  * aloud.
  */
 public final class RoomScript {
-  /** The runbook's name for the file that {@code ring ceremony plan} writes. */
-  private static final String FILE = "ring.plan";
-
   private final Plan plan;
   private final PlanAccess access;
   private final List<String> lines = new ArrayList<>();
@@ -48,17 +45,9 @@ public final class RoomScript {
   }
 
   /**
-   * Returns the lines of the runbook.
+   * Returns the lines of the runbook of a plan in a named file.
    *
    * @param written true if the plan is a shared file; only then is its fingerprint worth comparing
-   */
-  public static List<String> of(Plan plan, boolean written) {
-    return of(plan, written, FILE, List.of());
-  }
-
-  /**
-   * Returns the runbook of a plan in a named file.
-   *
    * @param sites those of the ring to which the plan adds keys
    */
   public static List<String> of(Plan plan, boolean written, String file, List<String> sites) {
@@ -83,11 +72,6 @@ public final class RoomScript {
     RoomScript script = new RoomScript(plan);
     script.header();
     return script.lines;
-  }
-
-  /** Returns the command of each party, which fetches the plan from the table at this address. */
-  public static List<String> joinCommands(Plan plan, String table) {
-    return JoinLines.of(plan, plan.id(), table, List.of());
   }
 
   /** Returns a warning for each party that could sign alone, and for machines without limits. */

@@ -192,15 +192,11 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
                 party -> AddressFromURIString.parse(address(Endpoint.parse(party.address())))));
   }
 
-  /** Returns the settings, with only the libraries' defaults as fallback. */
-  public Config toConfig() {
-    return toConfig(listen);
-  }
-
   /**
-   * Returns the settings of a node behind NAT, a port mapping or a load balancer.
+   * Returns the settings, with only the libraries' defaults as fallback.
    *
-   * @param bind the local address of its socket
+   * @param bind the local address of the node's socket, which differs from {@link #listen} behind
+   *     NAT, a port mapping or a load balancer
    */
   public Config toConfig(Endpoint bind) {
     return toConfig(bind, AkkaClassLoader.INSTANCE);

@@ -94,19 +94,9 @@ public final class LocalPlan {
    * Returns the plan of a new ceremony, with ports that are currently free.
    *
    * @param main the document key; without it the ring cannot sign documents
+   * @param people the approvers; if there are none, machines approve everything
    * @param hosts maps a party's name to its host
    * @throws IOException if there are too few free ports
-   */
-  public static Plan fresh(
-      RingPlan shape, Optional<Main> main, Instant now, UnaryOperator<String> hosts)
-      throws IOException {
-    return fresh(shape, main, List.of(), now, hosts);
-  }
-
-  /**
-   * Like {@link #fresh(RingPlan, Optional, Instant, UnaryOperator)}, with people as approvers.
-   *
-   * @param people if there are none, machines approve everything
    */
   public static Plan fresh(
       RingPlan shape,

@@ -139,7 +139,8 @@ class PeopleRingFileTest {
                 List.of("dns:example.com"),
                 List.of(),
                 Map.of("max-lifetime", 3600, "max-path-length", -1)));
-    assertThat(RoomScript.of(plan, true)).contains("  limit of key main: max-lifetime 1 hour");
+    assertThat(RoomScript.of(plan, true, "ring.plan", List.of()))
+        .contains("  limit of key main: max-lifetime 1 hour");
   }
 
   @Test
@@ -157,7 +158,7 @@ class PeopleRingFileTest {
   @Test
   void theScriptHasEachCardsWordsAndTheSmallestSets() {
     Plan plan = RingFileReader.read(ExampleRing.file("ring.conf"), "ab".repeat(16), Instant.now());
-    String script = String.join("\n", RoomScript.of(plan, true));
+    String script = String.join("\n", RoomScript.of(plan, true, "ring.plan", List.of()));
 
     assertThat(script)
         .contains("2 people (", "ada, temporary administrator for", "join --plan " + plan.id())

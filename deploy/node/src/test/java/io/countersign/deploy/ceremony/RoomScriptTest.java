@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,7 +21,7 @@ class RoomScriptTest {
 
   @Test
   void everyPartyHasItsCommandAndEveryAgentHisCard() {
-    String script = String.join("\n", RoomScript.of(plan, true));
+    String script = String.join("\n", RoomScript.of(plan, true, "ring.plan", List.of()));
 
     assertThat(script)
         .contains("key swa: RSA-3072 for admin, any 3 of amber, basalt, cobalt, dolomite");
@@ -35,8 +36,10 @@ class RoomScriptTest {
   void thePlanIsComparedByItsWords() {
     String first = HashWords.of(Octets.ofHex(plan.id())).get(0);
 
-    assertThat(String.join("\n", RoomScript.of(plan, true))).contains("   " + first + " ");
-    assertThat(String.join("\n", RoomScript.of(plan, false))).doesNotContain(first);
+    assertThat(String.join("\n", RoomScript.of(plan, true, "ring.plan", List.of())))
+        .contains("   " + first + " ");
+    assertThat(String.join("\n", RoomScript.of(plan, false, "ring.plan", List.of())))
+        .doesNotContain(first);
   }
 
   /** The key is read on the lead device's machine, so its operator must be told. */
@@ -49,8 +52,9 @@ class RoomScriptTest {
     Plan importing =
         RingFileReader.read(file, "ab".repeat(16), Instant.ofEpochSecond(1_800_000_000));
 
-    assertThat(String.join("\n", RoomScript.of(importing, true)))
+    assertThat(String.join("\n", RoomScript.of(importing, true, "ring.plan", List.of())))
         .contains("EXISTS ALREADY, IN " + folder.resolve("own.key") + " AT amber");
-    assertThat(String.join("\n", RoomScript.of(plan, true))).doesNotContain("EXISTS ALREADY");
+    assertThat(String.join("\n", RoomScript.of(plan, true, "ring.plan", List.of())))
+        .doesNotContain("EXISTS ALREADY");
   }
 }

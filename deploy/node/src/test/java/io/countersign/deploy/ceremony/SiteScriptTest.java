@@ -9,6 +9,7 @@ import io.countersign.protocol.ceremony.Plan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,7 +86,7 @@ class SiteScriptTest {
   void eachHostHasOneCommand() {
     String rest = " --plan HASH --table TABLE:7400";
 
-    assertThat(RoomScript.of(example, false))
+    assertThat(RoomScript.of(example, false, "ring.plan", List.of()))
         .filteredOn(line -> line.contains("ring join"))
         .map(String::strip)
         .containsExactly(

@@ -84,7 +84,7 @@ class ClusterTlsIT {
             Behaviors.empty(),
             ring.name(),
             ActorSystemSetup.create(
-                BootstrapSetup.create(settings.toConfig()),
+                BootstrapSetup.create(settings.toConfig(settings.listen())),
                 SSLEngineProviderSetup.create(
                     system -> new PinnedSslEngineProvider(tls, ClusterSettings.MAXIMUM_FRAME))));
   }

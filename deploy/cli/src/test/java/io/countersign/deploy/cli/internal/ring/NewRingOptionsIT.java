@@ -178,7 +178,11 @@ class NewRingOptionsIT {
   void aTrialsMachinesApproveGrants() throws Exception {
     var plain =
         LocalPlan.fresh(
-            plan(), Optional.of(LocalPlan.Main.fresh(plan())), Instant.now(), LocalPlan.LOOPBACK);
+            plan(),
+            Optional.of(LocalPlan.Main.fresh(plan())),
+            List.of(),
+            Instant.now(),
+            LocalPlan.LOOPBACK);
     assertThat(plain.access().policy().machines())
         .isNotEmpty()
         .allMatch(machine -> machine.rules().stream().anyMatch(rule -> rule.grants("document")));
