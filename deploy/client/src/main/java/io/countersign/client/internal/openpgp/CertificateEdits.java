@@ -6,7 +6,6 @@ import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate.UserId;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -15,27 +14,17 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
-import org.bouncycastle.bcpg.BCPGInputStream;
 import org.bouncycastle.bcpg.PacketTags;
 import org.bouncycastle.bcpg.SignatureSubpacket;
 import org.bouncycastle.bcpg.SignatureSubpacketTags;
-import org.bouncycastle.bcpg.SymmetricKeyAlgorithmTags;
-import org.bouncycastle.bcpg.sig.Features;
-import org.bouncycastle.bcpg.sig.KeyExpirationTime;
 import org.bouncycastle.bcpg.sig.KeyFlags;
-import org.bouncycastle.bcpg.sig.NotationData;
-import org.bouncycastle.bcpg.sig.PreferredAlgorithms;
 import org.bouncycastle.bcpg.sig.PrimaryUserID;
 import org.bouncycastle.bcpg.sig.RevocationReason;
 import org.bouncycastle.bcpg.sig.RevocationReasonTags;
 import org.bouncycastle.bcpg.sig.SignatureExpirationTime;
-import org.bouncycastle.openpgp.PGPException;
 import org.bouncycastle.openpgp.PGPPublicKey;
 import org.bouncycastle.openpgp.PGPSignature;
-import org.bouncycastle.openpgp.PGPSignatureSubpacketGenerator;
-import org.bouncycastle.openpgp.operator.bc.BcPGPContentVerifierBuilderProvider;
 
 /**
  * Builds the self-signatures that change an OpenPGP certificate, and adds them once the ring has
@@ -44,35 +33,7 @@ import org.bouncycastle.openpgp.operator.bc.BcPGPContentVerifierBuilderProvider;
  */
 public record CertificateEdits(
     OpenPgpCertificate certificate, SignatureAlgorithm algorithm, Instant now) {
-  /** Subpackets that belong to one signature, and are not copied to its successor. */
-  private static final Set<Integer> NOT_COPIED =
-      Set.of(
-          SignatureSubpacketTags.CREATION_TIME,
-          SignatureSubpacketTags.EXPIRE_TIME,
-          SignatureSubpacketTags.ISSUER_KEY_ID,
-          SignatureSubpacketTags.ISSUER_FINGERPRINT,
-          SignatureSubpacketTags.KEY_EXPIRE_TIME,
-          SignatureSubpacketTags.PRIMARY_USER_ID,
-          SignatureSubpacketTags.EMBEDDED_SIGNATURE);
-
-  /** Notations that belong to one signature: sq's salt, and the version of GnuPG that made it. */
-  private static final Set<String> NOTATIONS_NOT_COPIED =
-      Set.of("salt@notations.sequoia-pgp.org", "manu");
-
   private static final int ENCRYPTS = KeyFlags.ENCRYPT_COMMS | KeyFlags.ENCRYPT_STORAGE;
-
-  /** The preferences that an encryption key states. Without them, gpg 2.2 uses 3DES. */
-  private static final List<SignatureSubpacket> FOR_ENCRYPTION =
-      List.of(
-          new PreferredAlgorithms(
-              SignatureSubpacketTags.PREFERRED_SYM_ALGS,
-              false,
-              new int[] {
-                SymmetricKeyAlgorithmTags.AES_256,
-                SymmetricKeyAlgorithmTags.AES_192,
-                SymmetricKeyAlgorithmTags.AES_128
-              }),
-          new Features(false, Features.FEATURE_MODIFICATION_DETECTION));
 
   /**
    * The reason for revoking a key. Only after a compromise do all verifiers reject its earlier
@@ -140,7 +101,8 @@ public record CertificateEdits(
     for (UserId photo : certificate.photos(now)) {
       PGPSignature old = photo.certification();
       KeyPacket part = new KeyPacket(PacketTags.USER_ATTRIBUTE, photo.raw());
-      Edit edit = successor("set the expiry", part, old, now, renewed(old, key, end));
+      Edit edit =
+          successor("set the expiry", part, old, now, SelfSignatureFields.renewed(old, key, end));
       if (edit.canBeShown()) {
         photos.add(edit);
       } else if (old.getHashedSubPackets().getKeyExpirationTime() != 0) {
@@ -161,7 +123,7 @@ public record CertificateEdits(
               PGPSignature.DIRECT_KEY,
               primary(),
               after(direct.get()),
-              renewed(direct.get(), key, end),
+              SelfSignatureFields.renewed(direct.get(), key, end),
               List.of()));
     }
     if (all.isEmpty()) {
@@ -185,24 +147,17 @@ public record CertificateEdits(
     List<Edit> all = new ArrayList<>();
     for (UserId one : certificate.userIds(now)) {
       PGPSignature old = one.certification();
-      List<SignatureSubpacket> fields = renewed(old, certificate.primary(), end);
+      List<SignatureSubpacket> fields =
+          SelfSignatureFields.renewed(old, certificate.primary(), end);
       if (all.isEmpty()) {
         fields.add(new PrimaryUserID(false, true));
       }
-      if (encrypts && lacksCiphers(one)) {
-        FOR_ENCRYPTION.stream()
-            .filter(field -> !old.getHashedSubPackets().hasSubpacket(field.getType()))
-            .forEach(fields::add);
+      if (encrypts && SelfSignatureFields.lacksCiphers(one)) {
+        fields.addAll(SelfSignatureFields.missingPreferences(old));
       }
       all.add(successor(what, userId(one.raw()), old, earliest, fields));
     }
     return all;
-  }
-
-  private static boolean lacksCiphers(UserId one) {
-    return !one.certification()
-        .getHashedSubPackets()
-        .hasSubpacket(SignatureSubpacketTags.PREFERRED_SYM_ALGS);
   }
 
   private boolean canBeEncryptedTo() {
@@ -232,7 +187,8 @@ public record CertificateEdits(
       throws IOException {
     OpenPgpCertificate.Key key = own(subkey);
     requireUnrevoked(key);
-    return rebind(key, expiry.after(now), embedded(key.packet(), back));
+    return rebind(
+        key, expiry.after(now), SelfSignatureFields.embedded(primary(), key.packet(), back));
   }
 
   private List<Edit> rebind(
@@ -245,7 +201,7 @@ public record CertificateEdits(
             PGPSignature.SUBKEY_BINDING,
             subkey.packet(),
             after(old),
-            renewed(old, subkey, end),
+            SelfSignatureFields.renewed(old, subkey, end),
             back));
   }
 
@@ -283,7 +239,7 @@ public record CertificateEdits(
             PGPSignature.POSITIVE_CERTIFICATION,
             part,
             time,
-            renewed(model, key, end)));
+            SelfSignatureFields.renewed(model, key, end)));
     // Unless one is marked as primary, verifiers name the key by its newest user ID.
     if (!current.isEmpty() && !model.getHashedSubPackets().isPrimaryUserID()) {
       all.add(restated("keep the primary user ID", end, now, /* encrypts= */ false).getFirst());
@@ -333,7 +289,12 @@ public record CertificateEdits(
   public List<Edit> bind(SigningKey subkey, Expiry expiry, byte[] back) throws IOException {
     requireBindable(subkey, expiry);
     PGPPublicKey key = OutsideSubkey.asSubkey(OpenPgpKey.of(subkey).packet().getEncodedContents());
-    return bind(subkey.name(), key, KeyFlags.SIGN_DATA, expiry, embedded(key, back));
+    return bind(
+        subkey.name(),
+        key,
+        KeyFlags.SIGN_DATA,
+        expiry,
+        SelfSignatureFields.embedded(primary(), key, back));
   }
 
   /**
@@ -349,9 +310,11 @@ public record CertificateEdits(
                 subkey.packet(),
                 subkey.uses(),
                 expiry,
-                subkey.signs() ? embedded(subkey.packet(), back) : List.of()));
+                subkey.signs()
+                    ? SelfSignatureFields.embedded(primary(), subkey.packet(), back)
+                    : List.of()));
     if ((subkey.uses() & ENCRYPTS) != 0
-        && certificate.userIds(now).stream().anyMatch(CertificateEdits::lacksCiphers)) {
+        && certificate.userIds(now).stream().anyMatch(SelfSignatureFields::lacksCiphers)) {
       all.addAll(
           restated("state the ciphers", certificate.statedExpiry(), now, /* encrypts= */ true));
     }
@@ -364,28 +327,11 @@ public record CertificateEdits(
     List<SignatureSubpacket> fields = new ArrayList<>(List.of(new KeyFlags(false, uses)));
     expiry
         .after(now)
-        .ifPresent(end -> fields.add(lifetime(key.getCreationTime().toInstant(), end)));
+        .ifPresent(end ->
+            fields.add(SelfSignatureFields.lifetime(key.getCreationTime().toInstant(), end)));
     Instant time = notBefore(Postdating.earliest(primary(), key));
     return List.of(
         overKey("bind the subkey " + name, PGPSignature.SUBKEY_BINDING, key, time, fields, back));
-  }
-
-  /** Verifies the packet of a back-signature, and returns it as a binding's unhashed area. */
-  private List<SignatureSubpacket> embedded(PGPPublicKey key, byte[] back) throws IOException {
-    try {
-      PGPSignature consent = new PGPSignature(new BCPGInputStream(new ByteArrayInputStream(back)));
-      consent.init(new BcPGPContentVerifierBuilderProvider(), key);
-      if (!consent.verifyCertification(primary(), key)) {
-        throw new PGPException("it does not verify");
-      }
-      var unhashed = new PGPSignatureSubpacketGenerator();
-      unhashed.addEmbeddedSignature(false, consent);
-      return List.of(unhashed.generate().toArray());
-    } catch (PGPException e) {
-      throw new FormatException(
-          FormatException.Kind.CHANGED,
-          "the subkey's back-signature is damaged: delete the .pending file to ask again");
-    }
   }
 
   /** Revokes the primary key or a subkey. A revoked one can be revoked again, as compromised. */
@@ -502,26 +448,6 @@ public record CertificateEdits(
             Stream.of(SignatureSubpacketTags.KEY_FLAGS, SignatureSubpacketTags.KEY_EXPIRE_TIME)
                 .anyMatch(one.getHashedSubPackets()::hasSubpacket))
         .reduce((older, newer) -> newer);
-  }
-
-  private static List<SignatureSubpacket> renewed(
-      PGPSignature old, OpenPgpCertificate.Key key, Optional<Instant> end) {
-    List<SignatureSubpacket> fields = new ArrayList<>(List.of(old.getHashedSubPackets().toArray()));
-    fields.removeIf(one ->
-        NOT_COPIED.contains(one.getType())
-            || (one instanceof NotationData note
-                && NOTATIONS_NOT_COPIED.contains(note.getNotationName())));
-    end.ifPresent(time -> fields.add(lifetime(key.created(), time)));
-    return fields;
-  }
-
-  private static SignatureSubpacket lifetime(Instant created, Instant end) {
-    if (!end.isAfter(created)) {
-      throw new FormatException(
-          "the key is dated %s, after that expiry: check this clock, or give a later one"
-              .formatted(created));
-    }
-    return new KeyExpirationTime(false, end.getEpochSecond() - created.getEpochSecond());
   }
 
   /**
