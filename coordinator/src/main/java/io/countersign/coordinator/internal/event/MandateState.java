@@ -60,7 +60,7 @@ public record MandateState(
 
   MandateState with(RequestEvent.Covered event, Ring ring) {
     Cover covered =
-        new Cover(ResolvedRequest.reread(event.mandate(), ring), event.content(), event.slot());
+        new Cover(RequesterKeys.reread(event.mandate(), ring), event.content(), event.slot());
     return new MandateState(Optional.of(covered), slots, end);
   }
 

@@ -150,7 +150,7 @@ public record RequestState(
 
   private RequestState after(RequestEvent event, Ring ring) {
     if (event instanceof RequestEvent.Accepted e) {
-      SignedRequest signedRequest = ResolvedRequest.reread(e.signedRequest(), ring);
+      SignedRequest signedRequest = RequesterKeys.reread(e.signedRequest(), ring);
       ResolvedRequest resolved =
           ResolvedRequest.of(signedRequest, Optional.ofNullable(e.content()), ring);
       return new RequestState(

@@ -5,7 +5,6 @@ import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.OwnerConsent;
 import io.countersign.protocol.evidence.Ring;
@@ -15,9 +14,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.key.SigningModes;
-import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.evidence.internal.quorum.Comparison;
-import io.countersign.protocol.evidence.internal.request.CardRequests;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.evidence.internal.request.Slice;
@@ -260,20 +257,9 @@ public final class ResolvedRequest {
    */
   public Optional<String> whyOver(Ring ring) {
     SigningRequest asked = request.request();
-    if (ring.revokes(asked.requester())) {
-      return Optional.of("the requester " + asked.requester() + " is revoked");
-    }
-    if (hasFormerCard(request.jws(), asked, ring)) {
-      return Optional.of(
-          "the card that signed it may no longer request as "
-              + asked.requester()
-              + ": submit a new request");
-    }
-    if (hasFormerKey(request.jws(), asked, ring)) {
-      return Optional.of(
-          "the identity key of the requester "
-              + asked.requester()
-              + " was replaced: submit a new request");
+    Optional<String> withoutKey = RequesterKeys.whyInvalid(request, ring);
+    if (withoutKey.isPresent()) {
+      return withoutKey;
     }
     Optional<String> withoutRight = failure(() -> request.requireRequesterIn(ring));
     if (withoutRight.isPresent()) {
@@ -486,42 +472,6 @@ public final class ResolvedRequest {
   /** Returns the padded document hash, which each device also computes for itself. */
   public EncodedMessage encoded(SessionHeader header) {
     return record.encode(header);
-  }
-
-  /**
-   * Verifies a request from the journal again, under the identity key that its requester had then.
-   * If that key was replaced, {@link #whyOver} ends the request.
-   */
-  static SignedRequest reread(String text, Ring ring) {
-    if (Feature.POLICY.in(ring.formatVersion())) {
-      Jws jws = JobRequests.parse(text);
-      SigningRequest request = SignedRequest.again(text);
-      if (JobRequests.isSignedByJob(jws) || hasFormerCard(jws, request, ring)) {
-        // The ring keeps no former issuer keys or cards. An open request is judged by whyOver.
-        return new SignedRequest(jws, request, jws.payloadSha256());
-      }
-      for (Ring.Party former : ring.history(request.requester())) {
-        if (hasFormerKey(jws, request, ring) && former.serial().equals(jws.keyId())) {
-          jws.verify(jws.algorithm(), former.serial(), former::verify, "request:signature");
-          return new SignedRequest(jws, request, jws.payloadSha256());
-        }
-      }
-    }
-    return SignedRequest.verified(text, ring);
-  }
-
-  private static boolean hasFormerCard(Jws jws, SigningRequest request, Ring ring) {
-    return CardRequests.isSignedByCard(jws)
-        && CardRequests.cardOf(ring, request.requester())
-            .filter(card -> card.serial().equals(jws.keyId()) && CardRequests.lasts(card, request))
-            .isEmpty();
-  }
-
-  private static boolean hasFormerKey(Jws jws, SigningRequest request, Ring ring) {
-    return ring.party(request.requester())
-        .filter(party -> !party.serial().equals(jws.keyId()) && !JobRequests.isSignedByJob(jws))
-        .filter(party -> !CardRequests.isSignedByCard(jws))
-        .isPresent();
   }
 
   private static Optional<String> failure(Runnable check) {

@@ -158,7 +158,7 @@ class CardRequestTest {
     link("");
 
     assertThat(open.whyOver(ring).orElseThrow()).contains("may no longer request");
-    assertThat(ResolvedRequest.reread(signed.jws().text(), ring)).isEqualTo(signed);
+    assertThat(RequesterKeys.reread(signed.jws().text(), ring)).isEqualTo(signed);
     assertThatThrownBy(() -> SignedRequest.verified(signed.jws().text(), ring))
         .hasMessageContaining("no card may sign");
   }
@@ -193,7 +193,7 @@ class CardRequestTest {
     people.take(ring, RingChange.of(ring).revoke("bo"));
     assertThatThrownBy(() -> SignedRequest.verified(signed.jws().text(), ring))
         .hasMessageContaining("no card may sign");
-    assertThat(ResolvedRequest.reread(signed.jws().text(), ring)).isEqualTo(signed);
+    assertThat(RequesterKeys.reread(signed.jws().text(), ring)).isEqualTo(signed);
   }
 
   private SignedRequest proposed(String signer, String name, String purpose) {
