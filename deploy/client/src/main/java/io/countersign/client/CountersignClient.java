@@ -17,7 +17,7 @@ import io.countersign.client.internal.formats.RawSubject;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.key.KeyType;
-import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.internal.policy.RequestAdvice;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.io.InputStream;
@@ -135,15 +135,15 @@ public final class CountersignClient implements AutoCloseable {
   /** Returns the document, and refuses one that is too large for the key without reading it all. */
   private InputStream withinLimit(String key, InputStream document)
       throws IOException, InterruptedException {
-    OptionalInt limit = SigningRule.sizeLimit(access.keySet(key).record());
+    OptionalInt limit = RequestAdvice.sizeLimit(access.keySet(key).record());
     if (limit.isEmpty()) {
       return document;
     }
     byte[] head = document.readNBytes(limit.getAsInt() + 1);
     if (head.length > limit.getAsInt()) {
       access.refresh(); // A newer record may have raised the limit.
-      if (SigningRule.sizeLimit(access.keySet(key).record()).equals(limit)) {
-        throw Refusals.of(SigningRule.tooLarge(access.keySet(key).record()));
+      if (RequestAdvice.sizeLimit(access.keySet(key).record()).equals(limit)) {
+        throw Refusals.of(RequestAdvice.tooLarge(access.keySet(key).record()));
       }
     }
     PushbackInputStream whole = new PushbackInputStream(document, head.length + 1);
@@ -161,7 +161,7 @@ public final class CountersignClient implements AutoCloseable {
 
   private ToBeSigned toBeSigned(
       String key, String name, SignatureAlgorithm algorithm, DocumentDigests read) {
-    String purpose = SigningRule.purposeFor(access.keySet(key).record(), read.content());
+    String purpose = RequestAdvice.purposeFor(access.keySet(key).record(), read.content());
     ToBeSigned bytes =
         new ToBeSigned(
             name,

@@ -2,6 +2,7 @@ package io.countersign.protocol.evidence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.protocol.internal.policy.RequestAdvice;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.policy.SigningRule.Reason;
 import io.countersign.protocol.internal.policy.SigningRule.Violation;
@@ -149,7 +150,7 @@ class SigningRuleTest {
             "csr")
         .forEach((name, purpose) -> {
           assertThat(
-                  SigningRule.purposeFor(authority.record(), Optional.of(Octets.of(bytes(name)))))
+                  RequestAdvice.purposeFor(authority.record(), Optional.of(Octets.of(bytes(name)))))
               .isEqualTo(purpose);
           assertThat(check(authority, purpose, bytes(name))).isEmpty();
         });

@@ -6,7 +6,6 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.KeyRevision;
 import io.countersign.protocol.evidence.OwnerConsent;
-import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -26,7 +25,6 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Wire;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -88,22 +86,6 @@ public final class SigningRule {
   public static boolean hasPurpose(KeyRecord key, String purpose) {
     return (RequestKind.of(purpose) == RequestKind.ADMIN && !key.unwraps())
         || key.purposes().contains(purpose);
-  }
-
-  /**
-   * Returns the purpose to request for a document: its type if the key has that purpose, else the
-   * key's first.
-   */
-  public static String purposeFor(KeyRecord key, Optional<Octets> content) {
-    Purposes purposes = key.purposes();
-    String first = purposes.names().get(0);
-    if (purposes.names().size() == 1) {
-      return first;
-    }
-    return content
-        .map(bytes -> ContentKind.of(bytes.toByteArray()).purpose())
-        .filter(purposes::contains)
-        .orElse(first);
   }
 
   /**
@@ -334,27 +316,6 @@ public final class SigningRule {
         .formatted(key);
   }
 
-  /**
-   * Returns the size of the largest file that a key signs as it is, so that a client need not read
-   * a larger one; empty if it signs a file's digest.
-   */
-  public static OptionalInt sizeLimit(KeyRecord key) {
-    if (KeyType.of(key).signsDigest()
-        && key.signsAnything()
-        && RequestKind.of(purposeFor(key, Optional.empty())) == RequestKind.DOCUMENT) {
-      return OptionalInt.empty();
-    }
-    return OptionalInt.of(
-        hasPurpose(key, ContentKind.CRL.purpose()) ? LargeContent.MAX_BYTES : Wire.MAX_CONTENT);
-  }
-
-  /** Returns the reason why a key refuses a file over its {@link #sizeLimit}. */
-  public static String tooLarge(KeyRecord key) {
-    return KeyType.of(key).signsDigest()
-        ? needsContent(key, purposeFor(key, Optional.empty()), /* large= */ true)
-        : needsMessage(key.name());
-  }
-
   private static Optional<Violation> checkWithoutContent(KeyRecord key, SigningRequest request) {
     if (!KeyType.of(key).signsDigest()) {
       return violation(Reason.DIGEST, needsMessage(key.name()));
@@ -378,7 +339,7 @@ public final class SigningRule {
         : violation(Reason.DIGEST, needsContent(key, request.purpose(), large));
   }
 
-  private static String needsContent(KeyRecord key, String purpose, boolean large) {
+  static String needsContent(KeyRecord key, String purpose, boolean large) {
     int limit = LargeContent.limit(purpose);
     String cause =
         "key %s signs only content that its devices can inspect, %s"

@@ -16,7 +16,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
-import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.internal.policy.RequestAdvice;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -74,7 +74,7 @@ public record RawJob(
    */
   public static Document read(DocumentSource source, KeyRecord key, SignatureAlgorithm algorithm)
       throws IOException {
-    OptionalInt limit = SigningRule.sizeLimit(key);
+    OptionalInt limit = RequestAdvice.sizeLimit(key);
     if (limit.isEmpty()) {
       return source.read(RawSubject.hashes(algorithm));
     }
@@ -89,7 +89,7 @@ public record RawJob(
       }
     }
     throw new AdminException(
-        Reason.REFUSED, SafeText.line(source.name()) + ": " + SigningRule.tooLarge(key));
+        Reason.REFUSED, SafeText.line(source.name()) + ": " + RequestAdvice.tooLarge(key));
   }
 
   /**
@@ -104,7 +104,7 @@ public record RawJob(
       Document read,
       SignatureAlgorithm algorithm,
       boolean enclose) {
-    String purpose = SigningRule.purposeFor(key.record(), read.content());
+    String purpose = RequestAdvice.purposeFor(key.record(), read.content());
     boolean needed =
         !KeyType.of(key).signsDigest()
             || !(RequestKind.of(purpose) == RequestKind.DOCUMENT && key.record().signsAnything())

@@ -13,7 +13,7 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.evidence.internal.quorum.Comparison;
-import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.internal.policy.RequestAdvice;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -166,7 +166,7 @@ public final class RingSigner implements ToolSigner, AutoCloseable {
     }
     return new ToBeSigned(
         settings.name(),
-        SigningRule.purposeFor(current.record(), message.content()),
+        RequestAdvice.purposeFor(current.record(), message.content()),
         message.algorithm(),
         message.size(),
         message.digest(),

@@ -5,7 +5,7 @@ import io.countersign.client.internal.PendingRequests;
 import io.countersign.deploy.client.Document;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.policy.LargeContent;
-import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.internal.policy.RequestAdvice;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.time.Duration;
 
@@ -49,7 +49,7 @@ public final class RequestSpecs {
         algorithm,
         mode,
         validity,
-        SigningRule.purposeFor(key.record(), document.content()));
+        RequestAdvice.purposeFor(key.record(), document.content()));
   }
 
   /** Uses the default validity. */

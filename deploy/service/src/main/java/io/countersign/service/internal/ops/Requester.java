@@ -6,7 +6,7 @@ import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.internal.policy.RequestAdvice;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.interfaces.RSAPublicKey;
@@ -49,7 +49,7 @@ interface Requester {
 
     @Override
     public Request create(String key, ToBeSigned toBeSigned) {
-      String purpose = SigningRule.purposeFor(access.keySet(key).record(), toBeSigned.content());
+      String purpose = RequestAdvice.purposeFor(access.keySet(key).record(), toBeSigned.content());
       SignedRequest signed =
           access.request(key, toBeSigned.withPurpose(purpose), SigningOptions.DEFAULT);
       return new Request(signed.id().hex(), signed.jws().text(), signed.request().notAfter());
