@@ -42,7 +42,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,9 +84,6 @@ public final class ReshareSimulation {
 
   private record Result(Outcome outcome, State state, List<String> steps) {}
 
-  /** A persisted step of one scenario. */
-  private record Point(ReshareScenario scenario, String step) {}
-
   private static final class AsDealt {
     private static final State STATE =
         new State(
@@ -101,13 +97,6 @@ public final class ReshareSimulation {
 
   private static final class Shrunk {
     private static final State STATE = undisturbed(ReshareScenario.SHRINK).state();
-  }
-
-  private static final class Survey {
-    private static final List<Point> POINTS =
-        Stream.of(ReshareScenario.REPLACE, ReshareScenario.REFRESH)
-            .flatMap(one -> undisturbed(one).steps().stream().map(step -> new Point(one, step)))
-            .toList();
   }
 
   private ReshareSimulation(
@@ -155,27 +144,12 @@ public final class ReshareSimulation {
     }
   }
 
-  /** Returns the persisted steps of every role in a replacement and in a refresh. */
-  public static List<String> steps() {
-    return Survey.POINTS.stream().map(point -> point.scenario() + ": " + point.step()).toList();
+  /** Returns the persisted steps of every role in a scenario without faults. */
+  static List<String> stepsOf(ReshareScenario scenario) {
+    return undisturbed(scenario).steps();
   }
 
-  /**
-   * Kills one node at one step, and restarts it a second later.
-   *
-   * @param number the position in {@link #steps}, from 1
-   * @param reader receives the trace line by line; may be null
-   */
-  public static Outcome crash(long number, @Nullable Consumer<String> reader) {
-    Point point = Survey.POINTS.get(Math.toIntExact(number - 1));
-    Outcome outcome = crash(point.scenario(), point.step(), reader);
-    return new Outcome(
-        number,
-        outcome.digest(),
-        outcome.signed(),
-        outcome.broken().map(why -> why + " (killed " + point.step() + ")"));
-  }
-
+  /** Runs a scenario, and kills one node at one of its {@linkplain #stepsOf steps}. */
   static Outcome crash(ReshareScenario scenario, String step, @Nullable Consumer<String> reader) {
     Result result = new ReshareSimulation(1, scenario, step, reader).run(0);
     Outcome outcome = result.outcome();

@@ -6,6 +6,7 @@ import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.simulate.Outcome;
 import io.countersign.deploy.simulate.PeopleSimulation;
+import io.countersign.deploy.simulate.ReshareCrashes;
 import io.countersign.deploy.simulate.ReshareSimulation;
 import io.countersign.deploy.simulate.Runs;
 import io.countersign.deploy.simulate.Simulation;
@@ -134,7 +135,7 @@ final class DrillSimulateCommand implements Callable<Integer> {
       System.setProperty(LOG_LEVEL, "OFF");
     }
     if (everyStep) {
-      int steps = ReshareSimulation.steps().size();
+      int steps = ReshareCrashes.steps().size();
       if (from < 1 || from > steps) {
         throw new CommandFailure(ExitCode.LOCAL, "with --every-step, --from must be 1 to " + steps);
       }
@@ -148,9 +149,7 @@ final class DrillSimulateCommand implements Callable<Integer> {
       return noDealer ? Life.runWithoutDealer(seed, reader) : Life.run(seed, reader);
     }
     if (reshare) {
-      return everyStep
-          ? ReshareSimulation.crash(seed, reader)
-          : ReshareSimulation.run(seed, reader);
+      return everyStep ? ReshareCrashes.crash(seed, reader) : ReshareSimulation.run(seed, reader);
     }
     return people ? PeopleSimulation.run(seed, reader) : Simulation.run(seed, reader);
   }
