@@ -136,7 +136,7 @@ record FileFrames(JournalStore store, EventIndex index, JournalWriter writer, Da
   public void replaceWith(Path directory) throws IOException {
     try (JournalStore.Successor to =
         store.successor().orElseThrow(() -> new IOException(store.name() + " is no file"))) {
-      JournalCompaction replacement = new JournalCompaction(store, to, Set.of(), Optional.empty());
+      JournalCompaction replacement = new JournalCompaction(store, to, Set.of());
       replacement.copyInstead(directory.resolve(FileJournalStore.NAME), writer.length());
       JournalWriter.await(writer.submit(replacement));
     }

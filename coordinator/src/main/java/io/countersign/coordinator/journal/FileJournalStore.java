@@ -20,7 +20,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Journal storage in the file {@code events.journal}, in a locked directory that only its owner can
@@ -210,8 +209,6 @@ public final class FileJournalStore implements JournalStore {
     /** The channel to close: the new file's, or the old file's once it has been replaced. */
     private FileChannel idle;
 
-    private @Nullable Path archive;
-
     private Next(Path path, FileChannel to) {
       this.path = path;
       this.to = to;
@@ -230,14 +227,6 @@ public final class FileJournalStore implements JournalStore {
     }
 
     @Override
-    public String keepOld(Instant now) throws IOException {
-      archive = freeName(ARCHIVE + TIME.format(now), ".journal");
-      Files.createLink(archive, file);
-      DurableFiles.syncDirectory(folder);
-      return archive.toString();
-    }
-
-    @Override
     public void takeOver() throws IOException {
       Files.move(path, file, StandardCopyOption.ATOMIC_MOVE);
       idle = tail;
@@ -250,15 +239,12 @@ public final class FileJournalStore implements JournalStore {
     public void close() throws IOException {
       idle.close();
       Files.deleteIfExists(path);
-      if (archive != null) {
-        deleteIfLive(archive, file);
-      }
     }
   }
 
   /**
    * Deletes an archive that is still a hard link to the live journal, since changing it would
-   * change the journal.
+   * change the journal. An interrupted compaction of an earlier release can have left one.
    */
   private static void deleteIfLive(Path archive, Path file) throws IOException {
     if (Files.exists(archive) && Files.exists(file) && Files.isSameFile(archive, file)) {

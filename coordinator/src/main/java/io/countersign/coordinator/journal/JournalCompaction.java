@@ -5,8 +5,6 @@ import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -19,26 +17,16 @@ final class JournalCompaction {
   private final JournalStore store;
   private final JournalStore.Successor to;
   private final Set<String> without;
-  private final Optional<Instant> keptAs;
   private final EventIndex index = new EventIndex();
   private final ByteArrayOutputStream unwritten = new ByteArrayOutputStream();
   private long copied = Frame.FILE_HEADER_OCTETS;
   private long length = Frame.FILE_HEADER_OCTETS;
   private long batch;
-  private String archive = "";
 
-  /**
-   * @param keptAs the time in the name under which the old file is kept; empty to drop it
-   */
-  JournalCompaction(
-      JournalStore store,
-      JournalStore.Successor to,
-      Set<String> without,
-      Optional<Instant> keptAs) {
+  JournalCompaction(JournalStore store, JournalStore.Successor to, Set<String> without) {
     this.store = store;
     this.to = to;
     this.without = Set.copyOf(without);
-    this.keptAs = keptAs;
     unwritten.writeBytes(Frame.fileHeader());
   }
 
@@ -94,9 +82,6 @@ final class JournalCompaction {
 
   /** Replaces the journal file and its index with the copy's. */
   void takeOver(EventIndex old) throws IOException {
-    if (keptAs.isPresent()) {
-      archive = to.keepOld(keptAs.get());
-    }
     synchronized (old) {
       to.takeOver();
       old.replaceWith(index);
@@ -111,10 +96,5 @@ final class JournalCompaction {
   /** Returns the number of the copy's last batch. */
   long batch() {
     return batch;
-  }
-
-  /** Returns the location of the archived old file. */
-  String archive() {
-    return archive;
   }
 }

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,18 +23,12 @@ public final class JournalFile implements Closeable {
   private final JournalStore store;
   private final EventIndex index;
   private final JournalWriter writer;
-  private final Clock clock;
   private final Optional<String> torn;
   private final DamageWatch watch = new DamageWatch();
 
   private JournalFile(
-      JournalStore store,
-      EventIndex index,
-      JournalWriter writer,
-      Clock clock,
-      Optional<String> torn) {
+      JournalStore store, EventIndex index, JournalWriter writer, Optional<String> torn) {
     this.store = store;
-    this.clock = clock;
     this.index = index;
     this.writer = writer;
     this.torn = torn;
@@ -60,7 +53,7 @@ public final class JournalFile implements Closeable {
       JournalWriter writer = new JournalWriter(store, index, recovered.length(), recovered.batch());
       writer.start();
       opened = true;
-      return new JournalFile(store, index, writer, clock, recovered.torn());
+      return new JournalFile(store, index, writer, recovered.torn());
     } finally {
       if (!opened) {
         store.close();
@@ -199,44 +192,27 @@ public final class JournalFile implements Closeable {
     throw new JournalDamaged(store.name(), offset, "another frame than was written there");
   }
 
-  /**
-   * Compacts the journal: copies all other ids to a new file while writing continues, then switches
-   * to it. The old file is kept as an archive. Blocks.
-   *
-   * @param ids the ids to drop; nothing more may be written for them
-   * @return the archive's location; empty if the store cannot compact
-   * @throws IOException if compaction fails; the journal is then unchanged
-   */
-  public Optional<String> leaveOut(Set<String> ids) throws IOException {
-    return compact(ids, Optional.of(clock.instant()));
-  }
-
   /** Returns the directory for archives, or empty if the store cannot compact. */
   public Optional<Path> folder() {
     return store.folder();
   }
 
   /**
-   * Like {@link #leaveOut}, but drops the old file: the caller has archived these ids.
+   * Compacts the journal: copies all other ids to a new file while writing continues, then switches
+   * to it. Blocks.
    *
-   * @throws IOException also if the store cannot compact
+   * @param ids the ids to drop, which the caller has archived; nothing more may be written for them
+   * @throws IOException if compaction fails, or the store cannot compact; the journal is then
+   *     unchanged
    */
   public void remove(Set<String> ids) throws IOException {
-    if (compact(ids, Optional.empty()).isEmpty()) {
-      throw new IOException(store.name() + " cannot be compacted");
-    }
-  }
-
-  private Optional<String> compact(Set<String> ids, Optional<Instant> keptAs) throws IOException {
-    Optional<JournalStore.Successor> successor = store.successor();
-    if (successor.isEmpty()) {
-      return Optional.empty();
-    }
-    try (JournalStore.Successor to = successor.get()) {
-      JournalCompaction renewal = new JournalCompaction(store, to, ids, keptAs);
+    try (JournalStore.Successor to =
+        store
+            .successor()
+            .orElseThrow(() -> new IOException(store.name() + " cannot be compacted"))) {
+      JournalCompaction renewal = new JournalCompaction(store, to, ids);
       renewal.copy(writer.length());
       JournalWriter.await(writer.submit(renewal));
-      return Optional.of(renewal.archive());
     }
   }
 

@@ -72,13 +72,6 @@ public interface JournalStore extends Closeable {
     /** Makes everything written durable before it returns. */
     void sync() throws IOException;
 
-    /**
-     * Keeps the complete current journal as an archive.
-     *
-     * @return the archive's location
-     */
-    String keepOld(Instant now) throws IOException;
-
     /** Replaces the journal with this file, quickly. If this fails, nothing has changed. */
     void takeOver() throws IOException;
   }

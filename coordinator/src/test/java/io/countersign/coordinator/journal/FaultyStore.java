@@ -79,11 +79,6 @@ public final class FaultyStore implements JournalStore {
     }
 
     @Override
-    public String keepOld(Instant now) throws IOException {
-      return to.keepOld(now);
-    }
-
-    @Override
     public void takeOver() throws IOException {
       fault.at(Step.BEFORE_RENEWAL);
       to.takeOver();

@@ -31,16 +31,13 @@ class JournalCompactionTest {
   }
 
   @Test
-  void leavesIdsToAnArchiveThatHoldsEverything() throws Exception {
-    Map<String, List<String>> before;
-    Path archive;
+  void dropsTheGivenIdsAndKeepsTheOthers() throws Exception {
     try (JournalFile journal = open(step -> {})) {
       Journals.append(journal, Journals.write("a", 1, 2), Journals.write("b", 1, 1));
       Journals.append(journal, Journals.write("c", 1, 3), Journals.write("a", 3, 1));
       Journals.append(journal, new FramePayload.Delete("c", 1));
-      before = Journals.contents(journal);
 
-      archive = Path.of(journal.leaveOut(Set.of("a")).orElseThrow());
+      journal.remove(Set.of("a"));
 
       assertThat(Journals.contents(journal))
           .isEqualTo(Map.of("b", List.of("b#1"), "c", List.of("c#2", "c#3")));
@@ -51,9 +48,6 @@ class JournalCompactionTest {
     assertThat(Journals.contents(folder))
         .isEqualTo(
             Map.of("a", List.of("a#1"), "b", List.of("b#1"), "c", List.of("c#2", "c#3", "c#4")));
-    Path aside = Files.createDirectory(folder.resolveSibling("aside"));
-    Files.copy(archive, aside.resolve(FileJournalStore.NAME));
-    assertThat(Journals.contents(aside)).isEqualTo(before);
   }
 
   @Test
@@ -69,7 +63,7 @@ class JournalCompactionTest {
           });
       int renewals = 0;
       while (!written.isDone() || renewals == 0) {
-        assertThat(journal.leaveOut(Set.of("old" + renewals))).isPresent();
+        journal.remove(Set.of("old" + renewals));
         renewals++;
         Journals.append(journal, Journals.write("old" + renewals, 1, 1));
         assertThat(Journals.texts(journal, "new", 1, Long.MAX_VALUE, Long.MAX_VALUE))
@@ -97,7 +91,7 @@ class JournalCompactionTest {
         expected.put(step.name(), List.of(step.name() + "#1"));
         failing.set(step);
         assertThatIOException()
-            .isThrownBy(() -> journal.leaveOut(Set.copyOf(expected.keySet())))
+            .isThrownBy(() -> journal.remove(Set.copyOf(expected.keySet())))
             .withMessageContaining("No space");
         failing.set(null);
         assertThat(Journals.contents(journal)).isEqualTo(expected);
@@ -122,7 +116,7 @@ class JournalCompactionTest {
           .failsWithin(5, TimeUnit.SECONDS);
       failing.set(FaultyStore.Step.BEFORE_REWIND);
 
-      journal.leaveOut(Set.of("a"));
+      journal.remove(Set.of("a"));
 
       Journals.append(journal, Journals.write("b", 2, 1));
     }
