@@ -193,19 +193,11 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
   }
 
   /**
-   * Returns the settings, with only the libraries' defaults as fallback.
+   * Returns the settings for an actor system with this class loader, with only the libraries'
+   * defaults as fallback.
    *
    * @param bind the local address of the node's socket, which differs from {@link #listen} behind
    *     NAT, a port mapping or a load balancer
-   */
-  public Config toConfig(Endpoint bind) {
-    return toConfig(bind, AkkaClassLoader.INSTANCE);
-  }
-
-  /**
-   * Returns the settings for an actor system with this class loader.
-   *
-   * @param bind the local address of its socket
    */
   public Config toConfig(Endpoint bind, AkkaClassLoader loader) {
     String seedNodes =

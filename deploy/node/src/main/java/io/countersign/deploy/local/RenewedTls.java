@@ -40,36 +40,22 @@ public final class RenewedTls {
   private RenewedTls() {}
 
   /**
-   * Generates a key and its certificate.
+   * Generates a key and its certificate. The certificate proves, with the party's identity key,
+   * that the party holds the new key.
    *
-   * @param files the party's TLS files
-   * @param name the party's name
    * @throws io.countersign.deploy.tls.TlsException if the passphrase cannot be read
    * @throws IOException also if the caller is neither root nor the owner of the current key
    * @throws IllegalArgumentException if the validity is less than a second
    */
-  public static X509Certificate make(
-      KeyFiles.Tls files, String name, Instant now, Duration validity) throws IOException {
-    return make(files, name, now, validity, Optional.empty());
-  }
-
-  /**
-   * Like {@link #make(KeyFiles.Tls, String, Instant, Duration)}, but the certificate also proves,
-   * with the party's identity key, that the party holds the new key.
-   */
   public static X509Certificate make(NodeKeys.Sources party, Instant now, Duration validity)
       throws IOException {
     try (IdentitySigner identity = PartyKeys.readIdentity(party.identity())) {
-      return make(party.tls(), party.party(), now, validity, Optional.of(identity));
+      return make(party.tls(), party.party(), now, validity, identity);
     }
   }
 
   private static X509Certificate make(
-      KeyFiles.Tls files,
-      String name,
-      Instant now,
-      Duration validity,
-      Optional<IdentitySigner> identity)
+      KeyFiles.Tls files, String name, Instant now, Duration validity, IdentitySigner identity)
       throws IOException {
     if (validity.compareTo(Duration.ofSeconds(1)) < 0) {
       throw new IllegalArgumentException(
@@ -79,7 +65,12 @@ public final class RenewedTls {
     try {
       SelfSigned made =
           SelfSigned.create(
-              name, passphrase, now.minus(SKEW), validity.plus(SKEW), hosts(files), identity);
+              name,
+              passphrase,
+              now.minus(SKEW),
+              validity.plus(SKEW),
+              hosts(files),
+              Optional.of(identity));
       String word = Octets.of(made.certificate().getEncoded()).sha256().hex().substring(0, WORD);
       Path keystore = TlsKeys.beside(files.keystore(), word);
       PrivateFiles.create(keystore, made.keystore().toByteArray());

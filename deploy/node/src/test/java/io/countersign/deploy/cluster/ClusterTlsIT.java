@@ -84,7 +84,8 @@ class ClusterTlsIT {
             Behaviors.empty(),
             ring.name(),
             ActorSystemSetup.create(
-                BootstrapSetup.create(settings.toConfig(settings.listen())),
+                BootstrapSetup.create(
+                    settings.toConfig(settings.listen(), AkkaClassLoader.INSTANCE)),
                 SSLEngineProviderSetup.create(
                     system -> new PinnedSslEngineProvider(tls, ClusterSettings.MAXIMUM_FRAME))));
   }

@@ -143,7 +143,7 @@ final class LoopbackCluster implements AutoCloseable {
             ActorSystemSetup.create(
                 BootstrapSetup.create(
                     ConfigFactory.parseString(ABRUPT + overrides)
-                        .withFallback(settings(name).toConfig(bind))),
+                        .withFallback(settings(name).toConfig(bind, AkkaClassLoader.INSTANCE))),
                 SSLEngineProviderSetup.create(_ ->
                     new PinnedSslEngineProvider(
                         tls, ClusterSettings.MAXIMUM_FRAME, limits, new LinkWatch(linkTick))),

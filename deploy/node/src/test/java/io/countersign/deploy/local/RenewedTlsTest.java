@@ -2,8 +2,10 @@ package io.countersign.deploy.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.internal.KeyFiles;
 import io.countersign.deploy.local.internal.PartyKeys;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
@@ -22,10 +24,21 @@ class RenewedTlsTest {
     List<String> hosts = List.of("127.0.0.1", "[::1]", "sign.example.org");
     PartyKeys.create("coordinator", hosts, keys, now, day, new SecureRandom());
     KeyFiles.Tls files = new KeyFiles.Tls(keys.resolve("tls.p12"), keys.resolve("tls.passphrase"));
+    NodeKeys.Sources party =
+        new NodeKeys.Sources(
+            "ring",
+            "coordinator",
+            keys.resolve("record"),
+            Octets.EMPTY,
+            keys.resolve("identity.pem"),
+            null,
+            files);
 
-    X509Certificate next = RenewedTls.make(files, "coordinator", now, day);
+    X509Certificate next = RenewedTls.make(party, now, day);
 
     assertThat(next.getSubjectAlternativeNames())
+        .hasSize(5)
+        .filteredOn(name -> !String.valueOf(name.get(1)).startsWith("urn:countersign:key-proof:"))
         .containsExactly(
             List.of(2, "coordinator"),
             List.of(7, "127.0.0.1"),
