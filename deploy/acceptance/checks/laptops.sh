@@ -141,9 +141,12 @@ says fay 0 "$audit -o before --until 2036-09-14" 'complete: the'
 says fay 0 "$audit -o after --since 2036-09-16" 'complete: the'
 # The shares that Ben's laptop had count for another hour, and only two of their holders have met since.
 says fay 12 "$audit -o audit" 'INCOMPLETE: too few logs reach beyond 2036-09-15'
-mapfile -t requests < <(cat "$work"/*/"$ring"/nodes/*-coordinator/log/{,archive/}log-*.jsonl 2>/dev/null | jq -r 'select(.kind == "signature-released") | .request[:12]' | sort -u)
+# Minutes list a slice by its entries, here the developers' keys, and do not list a coordinator's own records.
+mapfile -t requests < <(cat "$work"/*/"$ring"/nodes/*-coordinator/log/{,archive/}log-*.jsonl 2>/dev/null | jq --slurp --raw-output '
+  map(select(.kind == "request-accepted" and (.body.purpose == "slice" or (.body.requester | endswith("-coordinator")))).request) as $unlisted
+  | map(select(.kind == "signature-released").request) - $unlisted | unique[][:12]')
 [ "${#requests[@]}" -ge 12 ] || fail "only ${#requests[@]} signatures are logged"
-contains "$work/fay/audit/minutes.txt" "${requests[@]}"
+contains "$work/fay/audit/minutes.txt" "${requests[@]}" "${developers[@]}"
 ! has_line "WORD" "$work/fay/audit/minutes.txt" || fail "a signature lacks its evidence: $(cat "$work/fay/audit/minutes.txt")"
 for log in "$work"/*/"$ring"/nodes/*; do
   witnesses=()
