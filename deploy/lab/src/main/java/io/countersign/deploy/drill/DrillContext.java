@@ -5,7 +5,6 @@ import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.drill.Trace.Slot;
 import io.countersign.deploy.guard.BootClock;
 import io.countersign.deploy.local.PrivateFiles;
-import io.countersign.deploy.local.ThrowAwayRing;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramSocket;

@@ -3,7 +3,6 @@ package io.countersign.deploy.drill;
 import io.countersign.deploy.ceremony.PrimeSearch;
 import io.countersign.deploy.drill.DrillReport.KindResult;
 import io.countersign.deploy.guard.BootClock;
-import io.countersign.deploy.local.ThrowAwayRing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;

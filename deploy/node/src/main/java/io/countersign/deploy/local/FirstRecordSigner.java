@@ -28,9 +28,9 @@ import java.util.Set;
 
 /**
  * Builds configuration record 0 and its key metadata, and signs them with the shares of the admin
- * key before those are distributed.
+ * key before those are distributed. Only drills and tests use it: a real ring has a ceremony.
  */
-final class FirstRecordSigner {
+public final class FirstRecordSigner {
   static final String MAIN = "main";
 
   private static final List<String> ALGORITHMS = KeyType.RSA.algorithmLabels();
@@ -45,7 +45,7 @@ final class FirstRecordSigner {
    * @param devices the devices' entries, by ascending index
    * @param serials the serials of the devices' identity keys, by name
    */
-  FirstRecordSigner(
+  public FirstRecordSigner(
       RingPlan plan,
       List<RingRecord.PartyEntry> devices,
       Map<String, String> serials,
@@ -67,7 +67,7 @@ final class FirstRecordSigner {
    *
    * @param imported true if the key existed as a whole before dealing
    */
-  RingRecord.KeyEntry key(String name, String purpose, Dealing dealing, boolean imported) {
+  public RingRecord.KeyEntry key(String name, String purpose, Dealing dealing, boolean imported) {
     Set<Family> families = dealing.records().keySet();
     Map<String, String> keyIds = new HashMap<>();
     Map<String, List<String>> allowed = new HashMap<>();
@@ -106,7 +106,7 @@ final class FirstRecordSigner {
         families.stream().sorted().map(f -> PublicRecordEntry.of(dealing.record(f))).toList());
   }
 
-  Jws ring(
+  public Jws ring(
       List<RingRecord.PartyEntry> parties,
       List<RingRecord.AgentEntry> agents,
       List<RingRecord.KeyEntry> keys,

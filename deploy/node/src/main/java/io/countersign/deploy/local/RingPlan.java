@@ -104,7 +104,7 @@ public record RingPlan(
     }
 
     /** Returns these devices' guard policies for the configuration record. */
-    List<GuardPolicy> policies(List<String> devices) {
+    public List<GuardPolicy> policies(List<String> devices) {
       if (sources == 0) {
         return List.of();
       }

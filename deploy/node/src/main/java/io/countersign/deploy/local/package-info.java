@@ -9,7 +9,6 @@
  *       generates a party's keys and installs its files.
  *   <li>Processes: {@link LocalRing} starts and stops a {@link Supervisor}, which runs each {@link
  *       NodeProcess} with a {@link JavaCommand}.
- *   <li>Drills: {@link ThrowAwayRing}.
  * </ul>
  */
 @NullMarked

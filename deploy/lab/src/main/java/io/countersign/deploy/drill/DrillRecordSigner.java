@@ -1,5 +1,7 @@
-package io.countersign.deploy.local;
+package io.countersign.deploy.drill;
 
+import io.countersign.deploy.local.FirstRecordSigner;
+import io.countersign.deploy.local.RingPlan;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.RingRecord;

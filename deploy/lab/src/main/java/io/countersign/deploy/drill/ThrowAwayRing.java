@@ -1,9 +1,13 @@
-package io.countersign.deploy.local;
+package io.countersign.deploy.drill;
 
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.guard.BootClock;
 import io.countersign.deploy.guard.MarkFile;
+import io.countersign.deploy.local.JavaCommand;
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.RingPlan;
 import io.countersign.deploy.local.internal.ConfigText;
 import io.countersign.deploy.local.internal.PartyKeys;
 import io.countersign.deploy.local.internal.Ports;
@@ -50,8 +54,6 @@ import java.util.stream.Stream;
  * each copy has its own limits and so its own record. The agents have no cards and cannot approve.
  *
  * <p>Secrets: the ring's disposable keys, until {@link #close}.
- *
- * <p>Only the lab uses it.
  */
 public final class ThrowAwayRing implements AutoCloseable {
   /** Modulus length of its key: the minimum that nodes accept. */

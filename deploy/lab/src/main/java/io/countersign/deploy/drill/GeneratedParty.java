@@ -1,5 +1,6 @@
-package io.countersign.deploy.local;
+package io.countersign.deploy.drill;
 
+import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.internal.PartyKeys;
 import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.protocol.engine.AgreementKey;
