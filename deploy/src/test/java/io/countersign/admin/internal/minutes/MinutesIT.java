@@ -485,4 +485,19 @@ class MinutesIT {
       assertThat(MeetingMinutes.completeInterrupted(ring("cy"), session, own)).isEmpty();
     }
   }
+
+  @Test
+  void aLogIsLeftOutIfADamagedLineMayHoldASecretSignature() throws Exception {
+    StoredLog whole = StoredLog.of(rings.latest(), device("ada"));
+    Path damaged = PrivateFiles.folder(work.resolve("damaged"));
+    PrivateFiles.create(
+        damaged.resolve("log-000001.jsonl"),
+        "{\"kind\":\"hop-answer\",\"body\":{\"y\":\"0123\",\"pro");
+    Path kept = work.resolve("logs");
+    KeptLogs logs = new KeptLogs(kept, rings.latest(), rings.records(), "0".repeat(32));
+
+    assertThat(logs.copy(new StoredLog(whole.device(), damaged, whole.head(), whole.record())))
+        .isFalse();
+    assertThat(kept).isEmptyDirectory();
+  }
 }

@@ -163,8 +163,9 @@ record KeptLogs(Path directory, Ring ring, List<String> records, String nonce) {
     for (Path file : files) {
       try (BufferedReader in = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
         for (String line = in.readLine(); line != null; line = in.readLine()) {
+          boolean isHop = line.contains("\"kind\":\"hop-answer\"");
           Optional<LogRecord> entry =
-              line.contains("\"mode\":\"serial\"") || line.contains("\"kind\":\"hop-answer\"")
+              isHop || line.contains("\"mode\":\"serial\"")
                   ? StoredLog.parse(line)
                   : Optional.empty();
           String request = entry.flatMap(LogRecord::request).orElse("");
@@ -175,6 +176,8 @@ record KeptLogs(Path directory, Ring ring, List<String> records, String nonce) {
             harmless.add(request);
           } else if (kind.equals("hop-answer") && !harmless.contains(request)) {
             return true;
+          } else if (isHop && entry.isEmpty() && harmless.stream().noneMatch(line::contains)) {
+            return true; // A damaged or unfinished line may still have the whole value.
           }
         }
       }
