@@ -3,7 +3,6 @@ package io.countersign.deploy.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.admin.Listener;
 import io.countersign.admin.internal.session.OidcSession;
 import io.countersign.admin.internal.signing.agenda.Agenda;
 import io.countersign.admin.internal.signing.agenda.AgendaSigning;
@@ -52,6 +51,8 @@ class AgendaSigningIT {
   private static final AgendaSigning.OwnApproval NO_CARD = request -> {};
   private static ServedRing ring;
   private static byte[] master;
+
+  private final List<String> said = new ArrayList<>();
 
   @TempDir Path folder;
 
@@ -117,7 +118,7 @@ class AgendaSigningIT {
       Agenda agenda, AgendaSigning.OwnApproval approval, AgendaSigning.Destination results)
       throws Exception {
     return AgendaSigning.run(
-        new OidcSession(ring.access, Listener.SILENT),
+        new OidcSession(ring.access, said::add),
         agenda,
         approval,
         new Patience(ServedRing.TIMEOUT, note -> {}),
@@ -263,5 +264,29 @@ class AgendaSigningIT {
 
     assertThat(state(asked.getFirst())).isEqualTo("refused");
     assertThat(folder.resolve("agenda.conf.pending")).doesNotExist();
+  }
+
+  @Test
+  void anAgendaWhoseSheetCannotBeConfirmedIsWithdrawn() throws Exception {
+    List<String> asked = new ArrayList<>();
+    assertThatThrownBy(() ->
+            sign(
+                agenda("New"),
+                request -> {
+                  asked.add(request);
+                  throw new IOException("the card cannot be read");
+                },
+                () -> folder))
+        .hasMessage("the card cannot be read");
+
+    assertThat(state(asked.getFirst())).isEqualTo("refused");
+    assertThat(folder.resolve("agenda.conf.pending")).doesNotExist();
+  }
+
+  @Test
+  void anInterruptedAgendaIsSaidToStayOpen() throws Exception {
+    String request = interrupted(agenda("New"));
+
+    assertThat(said).anyMatch(line -> line.contains("stays open") && line.contains(request));
   }
 }

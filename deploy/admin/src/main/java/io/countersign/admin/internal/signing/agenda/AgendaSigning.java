@@ -126,20 +126,28 @@ public final class AgendaSigning {
     }
     try {
       approval.give(open.get().id());
-    } catch (RuntimeException notGiven) {
+    } catch (IOException | RuntimeException notGiven) {
       // Withdraw a new agenda, or the others could sign what the asker has rejected. Keep a
       // resumed one, because it may have approvals already.
       if (requests.isResumed()) {
-        say(
-            "the agenda stays open. To end it, run 'countersign request cancel %s'"
-                .formatted(open.get().id()));
+        sayStaysOpen(open.get());
       } else {
         requests.withdraw();
         say("the agenda is withdrawn");
       }
       throw notGiven;
+    } catch (InterruptedException interrupted) {
+      // An interruption is no rejection, and the same call resumes the agenda.
+      sayStaysOpen(open.get());
+      throw interrupted;
     }
     return requests.approval(patience.remaining(), progress);
+  }
+
+  private void sayStaysOpen(Reply batch) {
+    say(
+        "the agenda stays open. To end it, run 'countersign request cancel %s'"
+            .formatted(batch.id()));
   }
 
   private static boolean hasEnded(Reply batch) {
