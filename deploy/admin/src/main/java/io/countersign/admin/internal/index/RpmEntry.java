@@ -232,11 +232,7 @@ final class RpmEntry {
 
     Iterator<String> stated = List.of(new String(claims, UTF_8).split(END, -1)).iterator();
     require("vendor", stated.next(), contents.vendor());
-    // rpm makes up this name for a package that has none.
-    require(
-        "source package",
-        stated.next().replace("(none)", ""),
-        contents.sourceRpm().replace("(none)", ""));
+    require("source package", sourceName(stated.next()), sourceName(contents.sourceRpm()));
     require("build time", stated.next(), Long.toString(contents.buildTime()));
     require("licence", stated.next(), contents.license());
     require("URL", stated.next(), contents.url());
@@ -245,6 +241,11 @@ final class RpmEntry {
     if (!paths.equals(hashOfPaths(contents.files()))) {
       throw disagreement("filelists.xml has other files than the package");
     }
+  }
+
+  /** Returns empty for the name that rpm makes up for a missing source package. */
+  private static String sourceName(String name) {
+    return name.equals("(none)") ? "" : name;
   }
 
   private void requireDependencies(Iterator<String> stated, RpmContents contents) {

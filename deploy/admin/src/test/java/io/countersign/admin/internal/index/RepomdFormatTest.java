@@ -131,6 +131,7 @@ class RepomdFormatTest {
           primary | rel="3" | rel="4" | its version
           primary | >Example< | >Fedora< | its vendor
           primary | widget-1.0~rc1-3.src | bash-1-1.src | its source package
+          primary | widget-1.0~rc1-3.src | (none)$0 | its source package
           primary | build=" | build="1 | its build time
           primary | https://example.org | https://example.com | its URL
           primary | <rpm:provides> | $0<rpm:entry name="bash"/> | index has 'provides bash'
