@@ -27,6 +27,7 @@ public record RpmContents(
   private static final int VENDOR = 1011;
   private static final int LICENSE = 1014;
   private static final int URL = 1020;
+  private static final int OLD_FILE_NAMES = 1027;
   private static final int DIRECTORY_INDEXES = 1116;
   private static final int BASE_NAMES = 1117;
   private static final int DIRECTORIES = 1118;
@@ -103,6 +104,10 @@ public record RpmContents(
   }
 
   private static List<String> files(TagTable tags) {
+    if (!tags.has(DIRECTORIES) && tags.has(OLD_FILE_NAMES)) {
+      // Whole paths, as rpmbuild --nodirtokens writes them.
+      return tags.strings(OLD_FILE_NAMES).stream().map(RpmContents::decoded).toList();
+    }
     List<String> directories = tags.strings(DIRECTORIES);
     List<String> names = tags.strings(BASE_NAMES);
     int[] indexes = tags.numbers(DIRECTORY_INDEXES);
