@@ -57,8 +57,12 @@ public record KeptCopies(Optional<Path> directory, PublicKey key) {
   void write(Kind kind, Octets certificate) throws IOException {
     if (isWritable() && !read(kind).equals(Optional.of(certificate))) {
       Path temporary = Files.createTempFile(directory.orElseThrow(), "openpgp-", ".new");
-      Files.write(temporary, certificate.toByteArray(), StandardOpenOption.SYNC);
-      DurableFiles.move(temporary, file(kind));
+      try {
+        Files.write(temporary, certificate.toByteArray(), StandardOpenOption.SYNC);
+        DurableFiles.move(temporary, file(kind));
+      } finally {
+        Files.deleteIfExists(temporary);
+      }
     }
   }
 
