@@ -22,6 +22,11 @@ public final class CeremonyEngine {
     return named.isEmpty() ? "auto" : named;
   }
 
+  /** Names the setting that is in force, as a user writes it. */
+  private static String source() {
+    return System.getProperty(PROPERTY) == null ? VARIABLE : "-D" + PROPERTY;
+  }
+
   /** Accepts whichever engine this host has. Only for a ring whose keys are thrown away. */
   public static void acceptAny() {
     System.setProperty(PROPERTY, Engines.best().name());
@@ -34,13 +39,13 @@ public final class CeremonyEngine {
     try {
       return Engines.named(setting());
     } catch (IllegalArgumentException e) {
-      throw new ConfigException(VARIABLE + ": " + e.getMessage());
+      throw new ConfigException(source() + ": " + e.getMessage());
     } catch (IllegalStateException e) {
       throw new ConfigException(
           "%s. Fix that, or set %s=%s%s"
               .formatted(
                   e.getMessage(),
-                  VARIABLE,
+                  source(),
                   Engines.best().name(),
                   Engines.best().constantTime()
                       ? ""
