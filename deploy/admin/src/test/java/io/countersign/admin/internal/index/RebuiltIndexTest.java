@@ -5,6 +5,7 @@ import static io.countersign.admin.internal.index.AptRepository.RELEASE;
 import static io.countersign.admin.internal.index.AptRepository.bytes;
 import static io.countersign.admin.internal.index.AptRepository.dated;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.internal.approving.LocalRequest;
 import io.countersign.agent.internal.Builds;
@@ -14,6 +15,7 @@ import io.countersign.client.internal.SigningKey;
 import io.countersign.deploy.node.internal.rebuilder.BuildFolder;
 import io.countersign.deploy.node.internal.rebuilder.BuildIndexes;
 import io.countersign.deploy.node.internal.rebuilder.RebuilderFile;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -21,7 +23,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RebuiltIndexTest {
   private static final SigningKey KEY = LocalSigner.MAIN.key();
   private final Instant now = Instant.now().minusSeconds(60);
+  private final Map<String, String> falseParameters = new HashMap<>();
 
   @TempDir private Path folder;
   private AptRepository own;
@@ -66,7 +72,7 @@ class RebuiltIndexTest {
                     Octets.EMPTY,
                     KEY.publicKey(),
                     KEY.created(),
-                    List.of(new Builds.Wanted(request, Optional.empty())),
+                    List.of(new Builds.Wanted(withFalseParameters(request), Optional.empty())),
                     now));
     return (found.state() + " " + found.detail()).strip();
   }
@@ -122,5 +128,30 @@ class RebuiltIndexTest {
     assertThat(judge(hours(-25, 99), hours(0, 99)))
         .startsWith("DIFFERS")
         .contains("over a day earlier");
+  }
+
+  @Test
+  void aStatedExpiryThatTheReleaseLacksDoesNotMatch() throws IOException {
+    String endless = HEAD + dated("Date", now);
+    assertThat(judge(endless, endless)).isEqualTo("MATCHES");
+
+    falseParameters.put("valid-until", "Mon, 05 Oct 2099 09:00:00 GMT");
+    assertThat(judge(endless, endless)).startsWith("DIFFERS");
+  }
+
+  @Test
+  void aStatedDateCannotAddAField() {
+    falseParameters.put(
+        "date", dated("Date", now).substring("Date: ".length()) + "NotAutomatic: yes");
+    assertThatThrownBy(() -> judge(hours(0, 99), hours(0, 99)))
+        .hasMessageContaining("without control characters");
+  }
+
+  private SigningRequest withFalseParameters(SigningRequest request) {
+    FileSubject file = Objects.requireNonNull(request.subject());
+    Map<String, String> stated = new HashMap<>(file.parameters());
+    stated.putAll(falseParameters);
+    return request.withSubject(
+        new FileSubject(file.name(), file.size(), file.sha256(), file.format(), stated));
   }
 }
