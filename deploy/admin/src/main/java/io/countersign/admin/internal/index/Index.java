@@ -6,7 +6,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** An index that has been read, with the packages or other files that it reaches. */
+/**
+ * A parsed index: a file that lists other files with their hashes, such as apt's {@code Release}.
+ * It reaches those files, and the packages that they list in turn.
+ */
 interface Index {
   /** Returns what an earlier index of the same repository also has, such as origin and suite. */
   String identity();

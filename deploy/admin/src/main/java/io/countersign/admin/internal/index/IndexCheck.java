@@ -23,8 +23,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Follows an index to its files. Each must match the approver's copy, or have no copy and the same
- * entry in the published index.
+ * Checks an index, such as apt's {@code Release}, before an approver lets it be signed. To follow
+ * an index is to check every file that it lists, directly or through other lists. Each must match
+ * the approver's own copy, or have no copy and the same entry in the index that is published now.
  */
 public final class IndexCheck {
   /** How much of a file is read first to recognise it. */

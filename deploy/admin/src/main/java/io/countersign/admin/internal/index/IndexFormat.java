@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** One kind of index. */
+/** Recognises and parses one kind of {@link Index}: apt's, dnf's, or a list of checksums. */
 interface IndexFormat {
   /** Returns true if clients would take a file of this path, which begins so, for such an index. */
   boolean recognises(String path, byte[] head);

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of an index check that has passed.
+ * The result of an {@link IndexCheck} that has passed.
  *
  * @param compared the number of files that match the approver's copies
  * @param unchanged the number of files without a copy, whose entries the published index has

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A file that an index reaches.
+ * A file that an {@link Index} lists, directly or through one of its lists of packages.
  *
  * @param path from the repository's root, with slashes
  * @param digests in lower-case hex, by Java's name of the hash function

@@ -3,7 +3,8 @@ package io.countersign.admin.internal.index;
 import java.util.List;
 
 /**
- * A difference from the published index. All its text comes from the indexes, and is untrusted.
+ * A difference between a repository's new index and the one that is published now. All its text
+ * comes from the indexes, and is untrusted.
  *
  * @param name a package's, or the path of a file in a list of checksums
  * @param architecture empty if there is none

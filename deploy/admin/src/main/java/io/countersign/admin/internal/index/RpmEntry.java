@@ -25,10 +25,11 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /**
- * One package of {@code primary.xml}.
+ * One package of dnf's {@code primary.xml}, which can be compared with the header of the approver's
+ * own copy of that package.
  *
- * <p>Few entries of a large repository meet a copy, so what only that comparison needs is kept as
- * one array. Zero bytes separate its strings, since XML cannot have one.
+ * <p>In a large repository the approver has copies of few packages, so what only that comparison
+ * needs is kept as one array. Zero bytes separate its strings, since XML cannot have one.
  */
 final class RpmEntry {
   private static final List<String> DEPENDENCIES =

@@ -26,7 +26,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Collects the minutes that an auditor asks for, from a running ring or from its nodes' files.
+ * Collects minutes for {@code countersign audit minutes}, from a running ring or from its nodes'
+ * files. Minutes are a folder that proves offline what some keys signed in a period, and who
+ * approved.
  *
  * @param key a name or a fingerprint; empty for all keys that the caller may see
  * @param since Unix seconds, inclusive like {@code until}

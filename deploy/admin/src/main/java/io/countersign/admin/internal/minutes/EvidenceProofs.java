@@ -37,7 +37,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Verifies the evidence in a folder of minutes, and keeps an entry for each request that it proves.
+ * Verifies the evidence in a folder of {@link Minutes}, and keeps an entry for each request that it
+ * proves. A request's evidence is the signed request with its approvals and the ring's signature.
  */
 final class EvidenceProofs {
   private final List<String> keys;

@@ -9,8 +9,9 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Octets;
 
 /**
- * The payload of the JWS by which a laptop's requester vouches for the index of a meeting's
- * minutes, and so for who was present and for the files to publish.
+ * The payload of the JWS by which a laptop vouches for the {@link MinutesIndex} that it wrote at a
+ * meeting of the keys' holders, and so for who was present and for the files to publish. The laptop
+ * signs with the key with which it asks for signatures.
  *
  * @param index the SHA-256 of {@code minutes.json}, in hex
  */

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Writes the evidence of minutes, in the container that releases use. It begins a new file before
- * one grows too large to read, and leaves out the values of {@link SecretSignatures}.
+ * Writes each request's evidence (the request, its approvals and its signature) into a folder of
+ * {@link Minutes}, many to a file as for a release. It begins a new file before one grows too large
+ * to read, and leaves out the values of {@link SecretSignatures}.
  */
 final class KeptEvidence {
   /** The size before compression at which a file ends. A reader takes four times as much. */

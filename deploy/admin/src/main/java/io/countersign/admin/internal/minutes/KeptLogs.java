@@ -32,9 +32,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Keeps the signing devices' logs in minutes, in {@code logs/DEVICE}, and reads them again. They
- * are either the signed excerpts that came through a coordinator, or copies of the log files, since
- * only a running device can sign an excerpt.
+ * Keeps the signing devices' audit logs in minutes, and reads them again. Minutes are a folder that
+ * proves offline what some keys signed in a period, and who approved; the logs, in {@code
+ * logs/DEVICE}, show that no signature is left out. They are either the signed excerpts that came
+ * through a coordinator, or copies of the log files, since only a running device can sign an
+ * excerpt.
  *
  * @param directory has a subdirectory for each device
  * @param records the ring's configuration records, from record 0
@@ -130,8 +132,9 @@ record KeptLogs(Path directory, Ring ring, List<String> records, String nonce) {
   }
 
   /**
-   * Copies a log with its archived files, unless it could give away a secret signature. It copies
-   * all or nothing, because a hash chain does not verify with a line left out.
+   * Copies a log with its archived files, unless it could give away a secret signature. Such a log
+   * is left out whole, because a hash chain does not verify without one of its lines. After an
+   * exception, the caller must delete the directory, which may hold unchecked files.
    *
    * @return false if it was not copied
    */

@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The content of {@code unfinished.json}, with which a meeting's minutes can be continued or
- * completed after an interruption.
+ * The content of {@code unfinished.json}, with which {@link MeetingMinutes} continues or completes
+ * its folder after an interruption.
  *
- * @param since the Unix second at which their period begins
+ * @param since the Unix second at which the period of the minutes begins
  * @param nonce goes into every query for an excerpt of a device's log
  * @param present the laptops that have taken part
  */

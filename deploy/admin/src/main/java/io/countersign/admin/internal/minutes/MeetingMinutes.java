@@ -27,9 +27,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
 /**
- * Writes one laptop's minutes of a meeting, for all keys. The logs come from the present laptops'
- * devices, which are a majority and so suffice. The evidence comes from the laptop's own journal.
- * One thread must make all calls.
+ * Writes one laptop's minutes of a meeting, at which the holders of a ring of laptops bring them
+ * together to sign. The minutes are a folder that proves offline what all keys signed, and who
+ * approved. The logs come from the present laptops' devices, which are a majority and so suffice.
+ * The requests and approvals come from the journal of the laptop's own coordinator. One thread must
+ * make all calls.
  */
 public final class MeetingMinutes {
   /** The logs are read once the journal has not grown for this long. */

@@ -10,7 +10,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of verifying a folder of minutes, which is also its JSON form. Times are Unix seconds.
+ * The result of verifying minutes: a folder that proves offline what some keys signed in a period,
+ * and who approved. This record is also the result's JSON form. Times are Unix seconds.
  *
  * @param fingerprint the ring's: the SHA-256 of record 0
  * @param vouchedKey names the key whose public half the verifier trusted in place of the ring's
@@ -80,7 +81,10 @@ public record Minutes(
       List<String> approvers,
       List<String> devices) {}
 
-  /** Returns the same minutes for a verifier who trusts only one of the ring's keys. */
+  /**
+   * Returns the same minutes for a verifier who trusts only one of the ring's keys. They must come
+   * from a check after {@link MinutesCheck#distrustRing}, which never finds them complete.
+   */
   Minutes vouchedOnlyBy(String key, List<String> allLacks) {
     return new Minutes(
         ring,

@@ -25,10 +25,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Works out what the evidence and the logs in a folder of minutes prove. {@link EvidenceProofs}
- * proves each signature. The logs prove that none is left out: a signature takes t of a key's n
- * devices, so one of any n - t + 1 whole logs has it. {@link MinutesVerifier} checks the folder's
- * files first.
+ * Works out what the evidence and the logs in a folder of {@link Minutes} prove. {@link
+ * EvidenceProofs} proves each signature. The logs prove that none is left out: a signature takes t
+ * of a key's n devices, so one of any n - t + 1 whole logs has it. {@link MinutesVerifier} checks
+ * the folder's files first.
  */
 final class MinutesCheck {
   private static final long SKEW = SignedRequest.CLOCK_SKEW_SECONDS;

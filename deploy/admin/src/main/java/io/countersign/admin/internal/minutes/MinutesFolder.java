@@ -25,7 +25,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Names the files in a folder of minutes, and finds the folder of a laptop's current meeting.
+ * Names the files in a folder of minutes, which proves offline what some keys signed in a period.
+ * It also finds the folder that a laptop writes during the current meeting of the keys' holders.
  *
  * @param path on a laptop, {@code minutes/2031-04-07} in the ring's directory, or {@code
  *     2031-04-07.2} for that day's second meeting. A copy may have any name

@@ -15,15 +15,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of {@code minutes.json}, which says what the minutes cover and lists their files.
- * Times are Unix seconds.
+ * The content of {@code minutes.json}, which says what a folder of minutes covers and lists its
+ * files. Minutes prove offline what some keys signed in a period, and who approved. A laptop writes
+ * them for each meeting of the keys' holders, and an auditor can collect them from any ring. {@link
+ * MinutesWriter} writes this file last, and {@link MinutesVerifier} reads it first. Times are Unix
+ * seconds.
  *
  * @param requester the one whose requests alone are covered, or empty for all
  * @param until inclusive; {@link SigningRequest#LAST_SECOND} for a period without an end
  * @param written when the minutes were completed
  * @param nonce that of the questions which the excerpts of the devices' logs answer
  * @param meeting absent from an auditor's minutes
- * @param files the SHA-256 of every other file but the laptop's signature, by path
+ * @param files the SHA-256 of every other file but the laptop's signature, by path. The paths are
+ *     only compared with those found in the folder, and never opened
  */
 @MayLack("meeting")
 public record MinutesIndex(

@@ -22,9 +22,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Verifies a folder of minutes offline. It compares every file with the index, checks the laptop's
- * signature of a meeting's index, and leaves the content to {@link MinutesCheck}. It never reads
- * the text.
+ * Verifies a folder of minutes offline, to learn what some keys signed in a period, and who
+ * approved. It compares every file with the {@link MinutesIndex}, checks the signature of the index
+ * if a laptop wrote it, and leaves the content to {@link MinutesCheck}. It takes nothing from the
+ * summary that is written for people.
  */
 public final class MinutesVerifier {
   private static final int MAX_INDEX_BYTES = 32 << 20;

@@ -39,8 +39,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Fills a folder of minutes. Add the logs first and the evidence second, so that the evidence has
- * all that was logged, and then call {@link #finish}.
+ * Fills a folder of {@link Minutes}, for {@link MeetingMinutes} and {@link AuditMinutes}. Add the
+ * devices' logs first and the evidence (each request with its approvals and signature) second, so
+ * that the evidence has all that was logged, and then call {@link #finish}.
  */
 final class MinutesWriter {
   /** Evidence is taken from this far around the period, because clocks differ. */

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Sorts the paths from which an auditor collects minutes: node directories, copies of a device's
- * log, and journals with their archives.
+ * Sorts the paths from which an auditor collects {@link Minutes}: node directories, copies of a
+ * device's log, and journals with their archives.
  *
  * @param logs the directories of devices' logs
  * @param journals the files of journals and archives

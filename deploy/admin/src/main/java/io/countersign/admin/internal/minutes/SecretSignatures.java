@@ -8,9 +8,9 @@ import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 
 /**
- * Recognizes the signatures that must stay out of minutes, because having one gives power: the
- * revocation of a whole OpenPGP key, which up to release 0.8.0 was not sealed, and a JWS, which may
- * be a credential.
+ * Recognizes the signatures that must stay out of {@link Minutes}, which may be published, because
+ * having one gives power: the revocation of a whole OpenPGP key, which up to release 0.8.0 was not
+ * sealed, and a JWS, which may be a credential.
  */
 final class SecretSignatures {
   /** The name that every release has given the request for a revocation certificate. */

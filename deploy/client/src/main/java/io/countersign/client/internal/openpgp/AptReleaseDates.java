@@ -19,6 +19,9 @@ import java.util.regex.Pattern;
  * The {@code Date} and {@code Valid-Until} of apt's {@code Release}, in which two builds of one
  * repository differ. An Ed25519 request holds only a hash of the text, so its subject states them.
  * An approver puts them into their own copy, which must then give the signed bytes.
+ *
+ * <p>A stated date cannot add a line, because {@link FileSubject} refuses control characters. One
+ * that the copy has no field for fails the comparison of the subject's parameters.
  */
 public final class AptReleaseDates {
   private static final int HEAD_BYTES = 64 * 1024;

@@ -11,8 +11,11 @@ import java.security.PublicKey;
 import java.util.Optional;
 
 /**
- * Reads and writes a requester's copies of one key's OpenPGP certificate. It skips writes if the
- * directory is read-only.
+ * The copies of one key's OpenPGP certificate that a requester (a client that asks for signatures)
+ * keeps on its own disk. The coordinator serves the certificate, but is not trusted and may lose it
+ * or leave out a part. So {@link KeyCertificates} reads these copies whenever it fetches the
+ * certificate, to fill in what is missing, and then writes the result back. An offline audit reads
+ * them to find a key by its fingerprint. Writes are skipped if the directory is read-only.
  *
  * @param directory the requester's; a CI job has none
  */

@@ -5,8 +5,13 @@ import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 
 /**
- * The engine of a device in a ceremony, which may have no {@code node.conf} yet. A new device gets
- * the same setting in that file.
+ * Chooses the engine for a ceremony, the procedure that makes a ring's keys and gives each device
+ * its share. An engine is the implementation of the arithmetic on secret shares: OpenSSL, Conscrypt
+ * or plain Java. The default, {@code auto}, accepts only OpenSSL, which runs in constant time.
+ *
+ * <p>A running device takes its engine from {@code node.conf}. A ceremony's processes may have no
+ * such file yet, so they ask here before they make a key. A new device gets the same setting in
+ * that file.
  */
 public final class CeremonyEngine {
   /** Overrides the variable, in this process and in those that it starts for a ceremony. */

@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A file that says what a meeting signs. Its paths start at its own directory, so that it can be
- * carried to a laptop together with its files.
+ * A file that lists what the holders of a ring of laptops sign when they meet: changes of an
+ * OpenPGP key, certifications of other keys, and a CRL. Its paths start at its own directory, so
+ * that it can be carried to a laptop together with its files.
  *
  * @param published the OpenPGP key as it is published; present exactly if there are items
  * @param date the day of the meeting

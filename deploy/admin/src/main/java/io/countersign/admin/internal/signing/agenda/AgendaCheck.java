@@ -34,8 +34,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks an agenda without a meeting, by making all of its OpenPGP signatures except for their
- * values. It asks no coordinator, and works on a machine that has never seen the ring.
+ * Checks an {@link Agenda} before the keys' holders meet to sign it, by making all of its OpenPGP
+ * signatures except for their values. It asks no coordinator, and works on a machine that has never
+ * seen the ring.
  */
 public final class AgendaCheck {
   /** Stands for the primary key's name if the ring is unknown. */

@@ -28,9 +28,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Turns the items of an agenda into unsigned OpenPGP signatures. Each item is the edit of a {@code
- * key openpgp} command, made on the key as the items before it will leave it. A self-signature that
- * a later item supersedes is left out, so the holders read only what will hold.
+ * Turns the items of an {@link Agenda} into unsigned OpenPGP signatures. Each item is the edit of a
+ * {@code key openpgp} command, made on the key as the items before it will leave it. A
+ * self-signature that a later item supersedes is left out, so the holders read only what will hold.
  */
 final class AgendaEdits {
   private final BackSignatures backSignatures;

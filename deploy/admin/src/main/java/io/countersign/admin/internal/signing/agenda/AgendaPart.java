@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 
-/** The work of one ring key in an agenda, before and after the ring signs its batch. */
+/**
+ * The signatures that one of the ring's keys makes for an {@link Agenda}. {@link AgendaSigning} has
+ * the part prepare them as one request, a batch, and write the results once that is signed.
+ */
 interface AgendaPart {
   /** Returns the key's name in the ring. */
   String key();

@@ -31,9 +31,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Has the ring sign an agenda, with one batch for each key. The batches are joined like those of a
- * release, so a holder approves all at once, and nothing is signed until all are approved. They are
- * kept beside the agenda until their results are written, and the same call resumes them.
+ * Has the ring sign an agenda, for {@code countersign key meeting sign}. An agenda is a file that
+ * lists what the holders of a ring of laptops sign when they meet: changes of an OpenPGP key,
+ * certifications of other keys, and a CRL.
+ *
+ * <p>Each key's signatures are one request, a batch. The batches are joined, so a holder approves
+ * all at once, and nothing is signed until all are approved. They are kept beside the agenda until
+ * their results are written, and the same call resumes them.
  */
 public final class AgendaSigning {
   private final SigningSession session;

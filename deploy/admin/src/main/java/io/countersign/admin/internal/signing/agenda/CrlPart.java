@@ -20,7 +20,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** Prepares and writes an agenda's CRL, which is the one that {@code ca crl} would sign. */
+/**
+ * Prepares and writes the CRL of an {@link Agenda}, which is the one that {@code ca crl} would
+ * sign.
+ */
 final class CrlPart implements AgendaPart {
   private final Agenda agenda;
   private final Agenda.Crl crl;

@@ -22,9 +22,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Prepares an agenda's OpenPGP signatures, and writes the changed key and the certified ones. The
- * first entry's state keeps the time, the key and the back-signatures that the batch was made from,
- * so a later run makes the same edits without asking gpg-agent again.
+ * Prepares the OpenPGP signatures of an {@link Agenda}, and writes the changed key and the
+ * certified ones. The first entry's state keeps the time, the key and the back-signatures that the
+ * batch was made from, so a later run makes the same edits without asking gpg-agent again.
  */
 record OpenPgpPart(
     Agenda agenda, SigningSession session, OwnCertificate own, SignatureAlgorithm algorithm)
