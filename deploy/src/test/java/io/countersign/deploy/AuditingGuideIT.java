@@ -57,7 +57,6 @@ class AuditingGuideIT {
   /** The holders whose secrets protect nothing. Any holder in neither set counts as a real one. */
   private static final Set<String> DISPOSABLE =
       Set.of(
-          "DrillRecordSigner",
           "DrilledDevice",
           "EngineSelfTest",
           "FirstRecordSigner",
@@ -65,8 +64,7 @@ class AuditingGuideIT {
           "GuardDrill",
           "InstalledRing",
           "RingTrial",
-          "ShareSteps",
-          "ThrowAwayRing");
+          "ShareSteps");
 
   private static final DeviceCode DEVICE = new DeviceCode();
   private static final Map<String, List<Source>> BY_NAME =
