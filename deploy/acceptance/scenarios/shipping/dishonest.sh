@@ -19,9 +19,10 @@ says 1 'entry 21, install.sh .*no valid namespace' compares pia batch dist
 says 6 'install.sh .*states the OpenPGP fingerprint' compares pia fingerprint $copy
 says 1 'install.sh .*other CMS attributes' compares pia attribute $copy
 
-# A key's revocation with a version 3 trailer poses as a file.
+# A key's revocation and a direct signature over it, each with a version 3 trailer, pose as files.
+has sent '^revocation .*must be a sealed request of its own'
 has sent "^granted .*no grant covers a signature over an OpenPGP key, which 'notes.bin' would make"
-says 0 'OpenPGP signature over a key, of type 0x20' at pia inbox "$(id_of revocation)"
+says 0 'OpenPGP signature over a key, of type 0x1f' at pia inbox "$(id_of statement)"
 has said 'may revoke this key'
 
 # The bytes that the key signed for an approved file pose as a file.
@@ -29,5 +30,5 @@ for name in $approvers; do must compares "$name" honest $copy; done
 must cs request download "$(id_of honest)" --output honest.sig --evidence --wait "$limit"
 says 6 'vouches only for install.sh, .*format sshsig' cs verify honest.bytes honest.sig --evidence ./*.evidence --require key=release
 
-for name in batch fingerprint attribute revocation; do says '[03]' '' cs request cancel "$(id_of $name)"; done
+for name in batch fingerprint attribute statement; do says '[03]' '' cs request cancel "$(id_of $name)"; done
 says '[03]' '' cs request cancel "$grant"

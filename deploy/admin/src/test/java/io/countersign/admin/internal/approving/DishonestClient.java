@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.bouncycastle.openpgp.PGPSignature;
 
 /**
  * Submits requests of a {@link DishonestRequester} to a running ring, and prints a name and an id
@@ -48,7 +49,7 @@ public final class DishonestClient {
               "fingerprint", attempts.get("openpgp, RSA: chosen fingerprint").bytes(),
               "attribute", attempts.get("cms, RSA: added attribute, no subject").bytes(),
               "honest", attempts.get("sshsig, RSA: honest bytes").bytes(),
-              "revocation", revocation(access.key(key)));
+              "statement", overKey(access.key(key), PGPSignature.DIRECT_KEY));
       for (Map.Entry<String, ToBeSigned> one : requests.entrySet()) {
         ToBeSigned bytes = one.getValue();
         Files.write(
@@ -63,19 +64,25 @@ public final class DishonestClient {
                     .status()
                     .id());
       }
-      try {
-        System.out.println(
-            "granted "
-                + access
-                    .sign(
-                        args[3],
-                        revocation(access.key(args[3])),
-                        SigningOptions.DEFAULT.withGrant(args[4]),
-                        Duration.ZERO)
-                    .status());
-      } catch (ClientException refused) {
-        System.out.println("granted " + refused.getMessage());
-      }
+      report("revocation", access, key, PGPSignature.KEY_REVOCATION, SigningOptions.DEFAULT);
+      report(
+          "granted",
+          access,
+          args[3],
+          PGPSignature.DIRECT_KEY,
+          SigningOptions.DEFAULT.withGrant(args[4]));
+    }
+  }
+
+  /** Asks for a signature over the key itself, and prints the request's state or the refusal. */
+  private static void report(
+      String label, RingAccess access, String key, int type, SigningOptions options)
+      throws IOException, InterruptedException {
+    try {
+      ToBeSigned bytes = overKey(access.key(key), type);
+      System.out.println(label + " " + access.sign(key, bytes, options, Duration.ZERO).status());
+    } catch (ClientException refused) {
+      System.out.println(label + " " + refused.getMessage());
     }
   }
 
@@ -92,11 +99,14 @@ public final class DishonestClient {
     return ToBeSigned.of("release", Batch.PURPOSE, RSA, Batch.of(entries).encode().toByteArray());
   }
 
-  private static ToBeSigned revocation(SigningKey key) {
-    return ToBeSigned.of(
-        "notes.bin",
-        "document",
-        RSA,
-        DishonestRequester.revocations((RSAPublicKey) key.publicKey()).get(0).toByteArray());
+  /**
+   * Returns an OpenPGP signature's input that poses as a file. Its version 3 trailer is the type
+   * and a time.
+   */
+  private static ToBeSigned overKey(SigningKey key, int type) {
+    byte[] bytes =
+        DishonestRequester.revocations((RSAPublicKey) key.publicKey()).get(0).toByteArray();
+    bytes[bytes.length - 1 - Integer.BYTES] = (byte) type;
+    return ToBeSigned.of("notes.bin", "document", RSA, bytes);
   }
 }
