@@ -5,7 +5,7 @@ import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.evidence.Json;
 import java.util.List;
 
-/** The routes of the console; see {@code docs/reference/api.md}. */
+/** Lists the routes of the console, with the handler of each. */
 final class ConsoleRoutes {
   static final String HELLO = "/api/hello";
   static final String STORE = "/api/store";
