@@ -27,7 +27,7 @@ verifies later
 collect_minutes() { rm -rf minutes && cs audit minutes --key main --from "$nodes"/* --ring "$pin" --output minutes; }
 eventually collect_minutes
 says 0 '^complete: ' "${offline[@]}" "$countersign" audit minutes minutes --ring "$pin"
-must grep -q "  ${request:0:12}  " said
+has said "  ${request:0:12}  "
 
 # A fresh runner that pins a state writes short evidence, which only that state verifies.
 runner=runner/rings/local/client
