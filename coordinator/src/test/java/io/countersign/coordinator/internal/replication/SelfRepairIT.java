@@ -346,9 +346,15 @@ class SelfRepairIT {
     });
     assertThat(first.group.lackOfRoom().orElseThrow()).contains("100 MiB free");
     assertThat(first.group.status().stage()).isEqualTo(Stage.VOTER);
-    assertThat(all.serving()).isNotEqualTo(first);
+    Node leader = all.serving();
+    assertThat(leader).isNotEqualTo(first);
 
-    all.nodes.forEach(node -> node.freeBytes = 0);
+    // The leader's disk fills last, so that no election begins. A member that stops during one has
+    // a term in Ratis's file that no message has carried, and which it may therefore forget.
+    List<Node> followers = all.nodes.stream().filter(node -> node != leader).toList();
+    followers.forEach(node -> node.freeBytes = 0);
+    all.await(() -> followers.stream().allMatch(node -> node.group.status().stage() == Stage.FULL));
+    leader.freeBytes = 0;
     all.await(() -> first.group.obstacle().orElse("").contains("full disk"));
     all.await(() -> all.nodes.stream().allMatch(node -> node.group.status().stage() == Stage.FULL));
     List<Long> terms = new ArrayList<>();
@@ -364,14 +370,7 @@ class SelfRepairIT {
       node.start();
     }
     all.await(() -> all.nodes.stream().allMatch(node -> node.group.status().stage() == Stage.FULL));
-    // A member may have begun a term alone, which binds only a majority that includes it.
-    int ahead = terms.indexOf(Collections.max(terms));
-    Node last = all.nodes.get((ahead + 1) % all.nodes.size());
-    all.nodes.stream()
-        .filter(node -> node != last)
-        .forEach(node -> node.freeBytes = Long.MAX_VALUE);
-    assertThat(all.serving().group.status().term()).isGreaterThan(Collections.max(terms));
-    last.freeBytes = Long.MAX_VALUE;
+    all.nodes.forEach(node -> node.freeBytes = Long.MAX_VALUE);
 
     assertThat(writeAndAwaitWhole().group.status().term()).isGreaterThan(Collections.max(terms));
     assertThat(all.nodes).map(node -> node.group.status().disk()).containsOnly(DiskReport.NONE);
