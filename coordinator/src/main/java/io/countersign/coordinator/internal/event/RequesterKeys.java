@@ -10,8 +10,9 @@ import io.countersign.protocol.evidence.internal.request.CardRequests;
 import java.util.Optional;
 
 /**
- * Judges the key or card that signed a request under a later ring record, which may have revoked or
- * replaced it.
+ * Decides whether a stored request is still authorized. It was signed with its requester's identity
+ * key or with a person's card, which a later change of the ring's configuration may have revoked or
+ * replaced.
  */
 final class RequesterKeys {
   private RequesterKeys() {}
@@ -59,6 +60,7 @@ final class RequesterKeys {
     return SignedRequest.verified(text, ring);
   }
 
+  /** Returns true if a card signed the request, and may no longer ask in that name. */
   private static boolean hasFormerCard(Jws jws, SigningRequest request, Ring ring) {
     return CardRequests.isSignedByCard(jws)
         && CardRequests.cardOf(ring, request.requester())
@@ -66,6 +68,7 @@ final class RequesterKeys {
             .isEmpty();
   }
 
+  /** Returns true if an identity key signed the request, and the requester now has another. */
   private static boolean hasFormerKey(Jws jws, SigningRequest request, Ring ring) {
     return ring.party(request.requester())
         .filter(party -> !party.serial().equals(jws.keyId()) && !JobRequests.isSignedByJob(jws))

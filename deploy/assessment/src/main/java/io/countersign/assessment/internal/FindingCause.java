@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The causes that a {@link Finding} can have. Programs and alerts rely on their codes, which follow
- * from the constants' names, so never rename one.
+ * The causes of a {@link Finding}, which is a problem that {@code status} or {@code doctor}
+ * reports. Programs and alerts rely on their codes, which follow from the constants' names, so
+ * never rename one.
  */
 public enum FindingCause {
   // The ring: docs/reference/findings.md is generated from these comments.

@@ -6,11 +6,15 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers the steps at which a {@link ReshareSimulation} can kill a node, and runs one of them. */
+/**
+ * Tests that a resharing, which replaces a key's shares, survives a crash. It numbers each write to
+ * disk in a {@link ReshareSimulation}, and runs the simulation with a node killed at one of them.
+ */
 public final class ReshareCrashes {
   /** A persisted step of one scenario. */
   private record Point(ReshareScenario scenario, String step) {}
 
+  /** Finds the steps on first use, because that takes a simulation of each scenario. */
   private static final class Survey {
     private static final List<Point> POINTS =
         Stream.of(ReshareScenario.REPLACE, ReshareScenario.REFRESH)

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What a ring of three sites is told while par is shut out. */
+/** Tests the steps that status advises after the theft of par, one of three sites. */
 class StolenSiteIT {
   private static final SiteRecords RECORDS = new SiteRecords();
   private static final String FRA = TestRing.COORDINATOR;

@@ -7,9 +7,10 @@ import io.countersign.protocol.evidence.Role;
 import java.util.List;
 
 /**
- * How a ring's nodes are run: on one machine, on servers under systemd, or on laptops. It answers
- * what differs between these, such as the command that starts a node. The defaults are for nodes on
- * machines of their own.
+ * Tells how the nodes of a signing cluster (a ring) are run: on one machine, on servers under
+ * systemd, or on laptops. Advice to operators asks it for each {@link Step} that differs between
+ * these, such as the command that starts a node. The defaults are for nodes on machines of their
+ * own.
  */
 public sealed interface RingKind {
   /** Tells the kind from the ring's record, which lists only nodes and their addresses. */

@@ -23,7 +23,11 @@ import org.bouncycastle.openpgp.PGPSignature;
 import org.bouncycastle.openpgp.PGPSignatureSubpacketGenerator;
 import org.bouncycastle.openpgp.operator.bc.BcPGPContentVerifierBuilderProvider;
 
-/** Makes the subpackets that the self-signatures of {@link CertificateEdits} state. */
+/**
+ * Makes the subpackets, such as the expiry and the preferred ciphers, of the signatures that an
+ * OpenPGP key makes over its own user IDs and subkeys. {@link CertificateEdits} uses them to extend
+ * a key or bind a subkey.
+ */
 final class SelfSignatureFields {
   /** Subpackets that belong to one signature, and are not copied to its successor. */
   private static final Set<Integer> NOT_COPIED =
@@ -67,6 +71,7 @@ final class SelfSignatureFields {
     return fields;
   }
 
+  /** Returns the subpacket that makes a key expire. OpenPGP counts from its creation. */
   static SignatureSubpacket lifetime(Instant created, Instant end) {
     if (!end.isAfter(created)) {
       throw new FormatException(
@@ -76,6 +81,7 @@ final class SelfSignatureFields {
     return new KeyExpirationTime(false, end.getEpochSecond() - created.getEpochSecond());
   }
 
+  /** Returns true if a user ID's self-signature names no preferred cipher. */
   static boolean lacksCiphers(UserId one) {
     return !one.certification()
         .getHashedSubPackets()
@@ -89,7 +95,10 @@ final class SelfSignatureFields {
         .toList();
   }
 
-  /** Verifies the packet of a back-signature, and returns it as a binding's unhashed area. */
+  /**
+   * Verifies a back-signature, by which a signing subkey accepts its primary key, and returns it as
+   * the unhashed subpackets of the subkey's binding.
+   */
   static List<SignatureSubpacket> embedded(PGPPublicKey primary, PGPPublicKey key, byte[] back)
       throws IOException {
     try {
