@@ -252,6 +252,11 @@ public final class CoordinatorGroup implements PeerService, AutoCloseable {
     return new OutageReasons(membership()).first();
   }
 
+  /** Returns true if this coordinator is a voter, and so could take over. */
+  public boolean hasVote() {
+    return status().stage() == MemberStatus.Stage.VOTER;
+  }
+
   /** Returns the status of each coordinator that answers, and why the others do not. */
   public GroupState state() {
     Map<String, MemberStatus> answering = new TreeMap<>(peers.fresh());

@@ -50,6 +50,11 @@ record GroupLease(CoordinatorGroup group, HttpsPeerLink link) implements LeasePo
     return group.obstacle();
   }
 
+  @Override
+  public boolean hasVote() {
+    return group.hasVote();
+  }
+
   /**
    * Returns how far this coordinator's clock is ahead of the others'. The group reads that clock
    * itself.

@@ -339,7 +339,7 @@ final class LeaderElection extends AbstractBehavior<LeaderElection.Message> {
           holder.coordinator()
               + " answers for the ring, at "
               + holder.api()
-              + (seen.isMajority() ? "" : NOT_READY);
+              + (seen.isMajority() && message.result().ineligible().isEmpty() ? "" : NOT_READY);
     } else if (!seen.isMajority() && message.result().ineligible().isEmpty()) {
       status =
           "it sees %d of %d coordinators, and needs a majority"

@@ -40,6 +40,11 @@ final class LeasePoller {
       return Optional.empty();
     }
 
+    /** Returns false while this coordinator has no part in deciding, as when it joins a group. */
+    default boolean hasVote() {
+      return true;
+    }
+
     /** Returns how far a clock is ahead of {@link #referenceClock}. */
     Duration ahead(InstantSource clock) throws SQLException;
 
@@ -99,7 +104,12 @@ final class LeasePoller {
       return new Result(true, Optional.empty(), missing(askRecords), Optional.empty());
     }
     Optional<Lease.Holder> other = store.holder();
-    if (leaseAction != LeadershipState.LeaseAction.TAKE || other.isPresent()) {
+    if (other.isPresent()) {
+      Optional<String> ineligible =
+          store.hasVote() ? Optional.empty() : Optional.of("it has no vote");
+      return new Result(false, other, missing(askRecords), ineligible);
+    }
+    if (leaseAction != LeadershipState.LeaseAction.TAKE) {
       return new Result(false, other, missing(askRecords), store.obstacle());
     }
     Optional<String> ineligible = wrongClock().or(store::obstacle);

@@ -70,6 +70,7 @@ class LeaderElectionTest {
     String api = "";
     OptionalLong pendingWrite = OptionalLong.empty();
     boolean active;
+    boolean votes = true;
     boolean recordsDamaged;
     int clustersFormed;
 
@@ -176,6 +177,11 @@ class LeaderElectionTest {
       return isFree() ? Optional.empty() : Optional.of(new Lease.Holder(holder, holder + ":1"));
     }
 
+    @Override
+    public boolean hasVote() {
+      return votes;
+    }
+
     private boolean isFree() {
       return holder.equals(name) || time.compareTo(heldUntil) >= 0;
     }
@@ -252,6 +258,18 @@ class LeaderElectionTest {
     assertThat(two.api).isEqualTo(OPEN);
     assertThat(one.api).isEqualTo("two answers for the ring, at two:1");
     assertThat(one.told()).singleElement().isInstanceOf(CoordinatorCommand.Remember.class);
+  }
+
+  @Test
+  void aStandbyWithoutAVoteSaysThatItIsNotReady() {
+    two.round();
+    one.votes = false;
+    one.round();
+    assertThat(one.api).startsWith("two answers for the ring").contains("not yet among");
+
+    one.votes = true;
+    one.round();
+    assertThat(one.api).isEqualTo("two answers for the ring, at two:1");
   }
 
   @Test
