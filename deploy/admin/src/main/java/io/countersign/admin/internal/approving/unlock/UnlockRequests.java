@@ -71,6 +71,13 @@ public final class UnlockRequests {
   public static Optional<RequestView> file(
       Session session, String name, String note, LocksView locks)
       throws IOException, InterruptedException {
+    return file(session, name, note, locks, session.api().requests());
+  }
+
+  /** The same, for a list of this requester's requests that the caller has too. */
+  static Optional<RequestView> file(
+      Session session, String name, String note, LocksView locks, List<RequestView> requests)
+      throws IOException, InterruptedException {
     Ring ring = session.ring();
     Ring.KeySet key = session.key(name);
     String order = order(ring, name, locks);
@@ -79,7 +86,7 @@ public final class UnlockRequests {
         OpenShares.toUnlock(
             locks, order.isEmpty() ? List.of() : session.api().custody().orders(), name);
     Optional<RequestView> open =
-        session.api().requests().stream()
+        requests.stream()
             .filter(view -> !view.over() && view.key().equals(name))
             .filter(view -> !isLinked(ring, view.requester(), session.config().requester()))
             .filter(view ->

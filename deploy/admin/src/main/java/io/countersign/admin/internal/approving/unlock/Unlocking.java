@@ -45,15 +45,17 @@ public final class Unlocking {
   /** Files a request, or finds the open one, and waits for the approvers. */
   public Result run(String note, Duration wait) throws IOException, InterruptedException {
     LocksView locks = awaitNone(LockState.LOCKING, LOCKING);
-    if (UnlockRequests.isStale(locks, key) && !hasOpenRequest()) {
-      // One may just have been approved, and devices report their new locks a moment later.
-      locks = awaitCurrent(REPORT_OF_RENEWAL);
+    // Read once: a request that ended between two readings would be filed again.
+    List<RequestView> requests = session.api().requests();
+    if (UnlockRequests.isStale(locks, key)) {
+      locks = awaitCurrent(timeForRenewal(requests));
     }
     if (UnlockRequests.hasNothingToOpen(session.ring(), key, locks)) {
       session.listener().progress(UnlockRequests.NOTHING_TO_OPEN.formatted(key));
       return new Result(Outcome.DONE, key, Optional.empty(), locks);
     }
-    Optional<RequestView> request = UnlockRequests.file(session, key, note, forSigning(locks));
+    Optional<RequestView> request =
+        UnlockRequests.file(session, key, note, forSigning(locks), requests);
     if (request.isPresent()) {
       return follow(request.get(), wait);
     }
@@ -95,9 +97,21 @@ public final class Unlocking {
         .poll(POLL, session.api()::locks, locks -> !UnlockRequests.isStale(locks, key));
   }
 
-  private boolean hasOpenRequest() throws InterruptedException {
-    return session.api().requests().stream()
-        .anyMatch(view -> !view.over() && view.name().equals(UnlockRequests.title(key, "")));
+  /**
+   * Returns how long to wait for stale locks to follow by themselves. Devices report their new
+   * locks some time after a request has completed, which may be another requester's.
+   */
+  private Duration timeForRenewal(List<RequestView> newestFirst) {
+    Optional<RequestView> newest =
+        newestFirst.stream()
+            .filter(view -> view.name().equals(UnlockRequests.title(key, "")))
+            .findFirst();
+    if (newest.filter(view -> !view.over()).isPresent()) {
+      return Duration.ZERO;
+    }
+    return newest.filter(view -> view.state().equals(RequestView.COMPLETED)).isPresent()
+        ? LOCKING
+        : REPORT_OF_RENEWAL;
   }
 
   /** Waits briefly until none of the key's shares is in a state. */

@@ -40,6 +40,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -125,6 +126,44 @@ class ChangeUnlocksIT {
       assertThat(server.bodies).hasSize(1);
       assertThat(Octets.of(server.bodies.get(0).path("content").binaryValue()))
           .isEqualTo(UnlockDocument.of(ring, "main", List.of("device-1", "device-3"), "").encode());
+    }
+  }
+
+  @Test
+  void unlockingDoesNotAskAgainWhenItsRequestCompletesMeanwhile(@TempDir Path home)
+      throws Exception {
+    ApproverCard card =
+        CardLocation.of(home.resolve("ada.card")).create("ada", "correct horse".toCharArray());
+    try (FakeCoordinator server =
+            new FakeCoordinator(MADE.tls(TestRing.COORDINATOR), records(card));
+        Session session =
+            Session.of(new Proposer(connection(server), home, () -> card), Listener.SILENT)) {
+      SignedRequest signed =
+          TestPurposes.request(
+              MADE, "main", UnlockDocument.PURPOSE, "unlock-main", new byte[1], Instant.now());
+      RequestView completed = ReleaseSheetIT.view(signed, RequestView.COMPLETED);
+      var listings = new ArrayDeque<>(List.of(ReleaseSheetIT.view(signed, RequestView.COLLECTING)));
+      var stale =
+          new LocksView.Share(
+              "main", "device-1", LockState.LOCKED, 2, List.of("bob", "cy"), "earlier cards");
+      server.put("/v1/locks", new LocksView(List.of(stale)));
+      server.put("/v1/requests/" + completed.id(), completed);
+      server.put("/v1", completed);
+      server.beforeAnswer = target -> {
+        if (target.equals("/v1/requests")) {
+          RequestView now = listings.isEmpty() ? completed : listings.remove();
+          server.put(target, Map.of("requests", List.of(now)));
+        } else if (target.startsWith("/v1/requests?after=")) {
+          server.put("/v1/requests", Map.of("requests", List.of()));
+        } else if (target.startsWith("/v1/requests/")) {
+          server.put("/v1/locks", new LocksView(List.of(share("device-1", LockState.ARMED))));
+        }
+      };
+
+      Unlocking.Result result = new Unlocking(session, "main").run("", Duration.ofSeconds(30));
+
+      assertThat(server.bodies).isEmpty();
+      assertThat(result.outcome()).isEqualTo(Outcome.DONE);
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 
 /** A loopback server that answers an approver with whatever a test chooses. */
@@ -26,6 +27,9 @@ final class FakeCoordinator implements AutoCloseable {
 
   /** Each runs at one submission, which is then refused for not extending the chain. */
   final Queue<Runnable> conflicts = new ConcurrentLinkedQueue<>();
+
+  /** Is given each call's path and query, before the answer is looked up. */
+  volatile Consumer<String> beforeAnswer = target -> {};
 
   private final HttpsServer server;
 
@@ -51,6 +55,7 @@ final class FakeCoordinator implements AutoCloseable {
   private void answer(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath();
     paths.add(path);
+    beforeAnswer.accept(exchange.getRequestURI().toString());
     if (exchange.getRequestMethod().equals("POST")) {
       byte[] body = exchange.getRequestBody().readAllBytes();
       Runnable conflict = conflicts.poll();
