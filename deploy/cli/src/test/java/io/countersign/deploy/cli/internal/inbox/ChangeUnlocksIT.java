@@ -149,16 +149,17 @@ class ChangeUnlocksIT {
       server.put("/v1/locks", new LocksView(List.of(stale)));
       server.put("/v1/requests/" + completed.id(), completed);
       server.put("/v1", completed);
-      server.beforeAnswer = target -> {
-        if (target.equals("/v1/requests")) {
-          RequestView now = listings.isEmpty() ? completed : listings.remove();
-          server.put(target, Map.of("requests", List.of(now)));
-        } else if (target.startsWith("/v1/requests?after=")) {
-          server.put("/v1/requests", Map.of("requests", List.of()));
-        } else if (target.startsWith("/v1/requests/")) {
-          server.put("/v1/locks", new LocksView(List.of(share("device-1", LockState.ARMED))));
-        }
-      };
+      server.beforeAnswer =
+          target -> {
+            if (target.equals("/v1/requests")) {
+              RequestView now = listings.isEmpty() ? completed : listings.remove();
+              server.put(target, Map.of("requests", List.of(now)));
+            } else if (target.startsWith("/v1/requests?after=")) {
+              server.put("/v1/requests", Map.of("requests", List.of()));
+            } else if (target.startsWith("/v1/requests/")) {
+              server.put("/v1/locks", new LocksView(List.of(share("device-1", LockState.ARMED))));
+            }
+          };
 
       Unlocking.Result result = new Unlocking(session, "main").run("", Duration.ofSeconds(30));
 
