@@ -116,7 +116,8 @@ class RecordsApiIT {
     int reads = records.reads.get();
     var answer = new FutureTask<>(() -> get(client, "/v1/records/1"));
     new Thread(answer).start();
-    while (records.reads.get() == reads && !answer.isDone()) {
+    for (int waited = 0; records.reads.get() == reads && !answer.isDone(); waited++) {
+      assertThat(waited).as("milliseconds until the call read the record").isLessThan(60_000);
       Thread.sleep(1);
     }
     ring.take(next);
