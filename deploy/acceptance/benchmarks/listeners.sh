@@ -12,11 +12,18 @@ shift
 [ $# -gt 0 ] || set -- start batch service acme strangers
 rounds=${ROUNDS:-2}
 
+# up_for_machines LAUNCHER OPTION...: before 0.9.0, machines approved by default, and 'up' had no option for it.
+up_for_machines() {
+  local machines=()
+  [[ $("$1" up --help) != *' --machines '* ]] || machines=(--machines)
+  "$1" up "${machines[@]}" --bits 2048 --heartbeat-sources 0 --wait 300 "${@:2}" >&2
+}
+
 # Each part takes a checkout, and prints lines of a figure's name and value.
 # A coordinator's time until its API listens, and its resident memory after one signature.
 start() {
   local launcher=$1/deploy/bin/countersign began listening
-  "$launcher" up --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 0 --wait 300 >&2
+  up_for_machines "$launcher" --devices 2 --threshold 2
   for _ in 1 2 3; do
     "$launcher" node kill coordinator >&2
     listening=$(count coordinator '/v1 listens at') began=$EPOCHREALTIME
@@ -32,7 +39,7 @@ start() {
 }
 batch() {
   local launcher=$1/deploy/bin/countersign began
-  "$launcher" up --devices 3 --threshold 2 --bits 2048 --heartbeat-sources 0 --wait 300 >&2
+  up_for_machines "$launcher" --devices 3 --threshold 2
   for run in warm-up 1 2; do
     rm -rf "$work/files" && mkdir "$work/files"
     for file in "$work"/files/{1..500}; do echo "$run $file" >"$file"; done
