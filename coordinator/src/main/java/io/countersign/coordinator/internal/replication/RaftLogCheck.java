@@ -6,11 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
+import org.apache.ratis.server.raftlog.segmented.LogSegmentStartEnd;
 import org.apache.ratis.util.SizeInBytes;
 
 /**
@@ -31,6 +32,23 @@ final class RaftLogCheck {
   /** True once the log has shown the checkpoint's entry, or the one after it. */
   private boolean continuesCheckpoint;
 
+  /** A file of the log, and the indices that its name allows. */
+  private record Segment(Path file, LogSegmentStartEnd indices) {
+    /**
+     * Returns empty for any other file. The open segment is parsed as a closed one without an end,
+     * because Ratis's parser deletes an open one that is empty, as it is just after its creation.
+     */
+    static Optional<Segment> of(Path file) {
+      String name = String.valueOf(file.getFileName());
+      String closed =
+          name.startsWith(TornSegment.OPEN)
+              ? name.replace(TornSegment.OPEN, "log_") + "-" + Long.MAX_VALUE
+              : name;
+      return Optional.ofNullable(LogSegmentPath.matchLogSegment(Path.of(closed)))
+          .map(parsed -> new Segment(file, parsed.getStartEnd()));
+    }
+  }
+
   /**
    * Creates the check.
    *
@@ -47,15 +65,14 @@ final class RaftLogCheck {
    * a segment meanwhile, so one failure is no proof then.
    */
   void run(Path logDirectory, Pace pace) throws IOException {
-    List<LogSegmentPath> segments =
+    List<Segment> segments =
         FileTrees.names(logDirectory).stream()
-            .map(name -> LogSegmentPath.matchLogSegment(logDirectory.resolve(name)))
-            .filter(Objects::nonNull)
-            .sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
+            .flatMap(name -> Segment.of(logDirectory.resolve(name)).stream())
+            .sorted(Comparator.comparing(Segment::indices))
             .toList();
     long bytes = 0;
-    for (LogSegmentPath segment : segments) {
-      bytes += Files.size(segment.getPath());
+    for (Segment segment : segments) {
+      bytes += Files.size(segment.file());
       read(segment);
     }
     if (reached < knownCommitted) {
@@ -70,12 +87,12 @@ final class RaftLogCheck {
     pace.afterReading(bytes);
   }
 
-  private void read(LogSegmentPath segment) throws IOException {
-    String name = String.valueOf(segment.getPath().getFileName());
+  private void read(Segment segment) throws IOException {
+    String name = String.valueOf(segment.file().getFileName());
     try {
       LogSegment.readSegmentFile(
-          segment.getPath().toFile(),
-          segment.getStartEnd(),
+          segment.file().toFile(),
+          segment.indices(),
           MAX_ENTRY,
           CorruptionPolicy.EXCEPTION,
           null,
