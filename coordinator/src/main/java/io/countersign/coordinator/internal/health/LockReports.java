@@ -15,16 +15,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The devices' latest reports of their locked shares, with their offers, which cards verify.
  * Immutable.
  *
  * @param devices by device and key
+ * @param records by device, the number of a configuration record that it had before it reported
  */
-public record LockReports(Map<String, Map<String, LockState>> devices) {
-  public static final LockReports NONE = new LockReports(Map.of());
+public record LockReports(Map<String, Map<String, LockState>> devices, Map<String, Long> records) {
+  public static final LockReports NONE = new LockReports(Map.of(), Map.of());
 
   /** Returns the state of a share. */
   public Optional<LockState> of(String device, String key) {
@@ -36,6 +39,13 @@ public record LockReports(Map<String, Map<String, LockState>> devices) {
     return of(device, key)
         .filter(lock -> lock.state().equals(LockState.LOCKED) && lock.agents().size() < lock.need())
         .isPresent();
+  }
+
+  /** Returns the devices whose report may be older than a record. */
+  public Set<String> olderThan(long record) {
+    return records.keySet().stream()
+        .filter(device -> records.getOrDefault(device, record) < record)
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   /** Returns the next step for a device's locked share. */
@@ -68,14 +78,18 @@ public record LockReports(Map<String, Map<String, LockState>> devices) {
             keys(device).values().stream().map(LockState::offerId).toList()));
   }
 
-  /** Returns a copy with a device's new report. */
-  public LockReports with(String device, DeviceProtocol.Locks reported, Ring ring) {
+  /**
+   * Returns a copy with a device's new report.
+   *
+   * @param record the number of the record that the device had last reported
+   */
+  public LockReports with(String device, long record, DeviceProtocol.Locks reported, Ring ring) {
     Map<String, LockState> keys = new TreeMap<>();
     reported.keys().stream()
         .filter(lock ->
             ring.key(lock.key()).isPresent() && lock.offer().length() <= UnlockOffer.MAX_CHARS)
         .forEach(lock -> keys.put(lock.key(), completed(device, lock)));
-    return new LockReports(With.entry(devices, device, keys));
+    return new LockReports(With.entry(devices, device, keys), With.entry(records, device, record));
   }
 
   /** Fills in an offer that the device left out. Without it, the next question asks for it. */
@@ -97,8 +111,9 @@ public record LockReports(Map<String, Map<String, LockState>> devices) {
 
   /** Returns words that change whenever a request has to look at a device's locks again. */
   public List<String> summary(String device) {
+    String reporter = device + " " + records.get(device);
     return keys(device).values().stream()
-        .map(lock -> String.join(" ", device, lock.key(), lock.state(), lock.offerId().hex()))
+        .map(lock -> String.join(" ", reporter, lock.key(), lock.state(), lock.offerId().hex()))
         .toList();
   }
 

@@ -192,7 +192,8 @@ public final class ProbeTracker {
 
   /** Stores a device's report of its locked shares. */
   public void locksReported(String device, DeviceProtocol.Locks report) {
-    locks = locks.with(device, report, ring);
+    Health.Device known = devices.get(device);
+    locks = locks.with(device, known == null ? -1 : known.state().ring(), report, ring);
   }
 
   /** Returns the question about locked shares that accompanies a device's probe, if any. */

@@ -277,7 +277,7 @@ public final class Survival {
   }
 
   private boolean hasUnknownLock(String device) {
-    return isLocked(device) && lock(device).isEmpty();
+    return isLocked(device) && (lock(device).isEmpty() || signs.outdated().contains(device));
   }
 
   private Optional<LocksView.Share> lock(String device) {

@@ -26,13 +26,18 @@ import java.util.function.Predicate;
  * {@link Survival} uses them to judge whether the ring can still sign after a change.
  *
  * @param devices the reports of the devices that answer now, under the current record
+ * @param outdated the devices whose locks were reported under an earlier record. Such a lock may
+ *     name a card that has been replaced since, so it proves nothing
  * @param cards gives the state of an approver's card by name
  */
 public record SurvivalEvidence(
-    Map<String, Report> devices, LocksView locks, Function<String, Sign> cards) {
+    Map<String, Report> devices,
+    LocksView locks,
+    Set<String> outdated,
+    Function<String, Sign> cards) {
   /** No evidence: every share and card is unknown. */
   public static final SurvivalEvidence NONE =
-      new SurvivalEvidence(Map.of(), new LocksView(List.of()), name -> Sign.UNKNOWN);
+      new SurvivalEvidence(Map.of(), new LocksView(List.of()), Set.of(), name -> Sign.UNKNOWN);
 
   private static final String LOST = "lost";
 
@@ -74,7 +79,8 @@ public record SurvivalEvidence(
                     state.alarms().stream().map(DeviceProtocol.AlarmCount::event).toList()));
           }
         });
-    return new SurvivalEvidence(devices, LockReports.view(ring, health), NONE.cards)
+    Set<String> outdated = health.locks().olderThan(ring.sequence());
+    return new SurvivalEvidence(devices, LockReports.view(ring, health), outdated, NONE.cards)
         .with(
             name ->
                 ring.agent(name)
@@ -104,7 +110,8 @@ public record SurvivalEvidence(
         cards.put(agent.name(), Sign.SHOWN);
       }
     }
-    return new SurvivalEvidence(devices, locks, name -> cards.getOrDefault(name, Sign.UNKNOWN));
+    return new SurvivalEvidence(
+        devices, locks, Set.of(), name -> cards.getOrDefault(name, Sign.UNKNOWN));
   }
 
   /** Returns a copy in which the matching cards have this sign, if they were unknown. */
@@ -112,6 +119,7 @@ public record SurvivalEvidence(
     return new SurvivalEvidence(
         devices,
         locks,
+        outdated,
         name -> {
           Sign known = cards.apply(name);
           return known == Sign.UNKNOWN && names.test(name) ? sign : known;

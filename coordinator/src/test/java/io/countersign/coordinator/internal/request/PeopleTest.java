@@ -326,7 +326,7 @@ class PeopleTest {
             "offer",
             "");
     for (String device : List.of("device-2", "device-3")) {
-      bench.locks = bench.locks.with(device, new DeviceProtocol.Locks(List.of(withoutBo)), ring);
+      bench.reportLocks(device, ring.sequence(), List.of(withoutBo));
     }
     approveAndAnswer("ada");
     take("bo", Approval.TYPE, approvals("bo", 600) + " " + answers("bo").split(" ", -1)[0]);
@@ -491,8 +491,7 @@ class PeopleTest {
                     "offer",
                     ""))
             .toList();
-    ALL.forEach(
-        device -> bench.locks = bench.locks.with(device, new DeviceProtocol.Locks(locks), ring));
+    ALL.forEach(device -> bench.reportLocks(device, ring.sequence(), locks));
     bench.tick(Duration.ZERO);
   }
 
@@ -557,8 +556,7 @@ class PeopleTest {
     var lock =
         new LockState(
             TestRing.MAIN, state, 2, List.of("ada", "bo", "cy"), Octets.ofHex(offerId), offer, "");
-    ALL.forEach(device ->
-        bench.locks = bench.locks.with(device, new DeviceProtocol.Locks(List.of(lock)), ring));
+    ALL.forEach(device -> bench.reportLocks(device, ring.sequence(), List.of(lock)));
     bench.tick(Duration.ZERO);
   }
 

@@ -25,6 +25,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.LockState;
 import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.Wire;
 import java.nio.charset.StandardCharsets;
@@ -102,6 +103,11 @@ public final class RequestBench {
   void up(String device) {
     deviceHealth.put(
         device, new Health.Device(true, false, now, now, devices.get(device).state(1)));
+  }
+
+  /** The device reports its locks, when it has the record with that number. */
+  void reportLocks(String device, long record, List<LockState> states) {
+    locks = locks.with(device, record, new DeviceProtocol.Locks(states), ring.ring());
   }
 
   void down(String device) {

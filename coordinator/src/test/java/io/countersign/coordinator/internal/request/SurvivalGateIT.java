@@ -145,6 +145,26 @@ class SurvivalGateIT {
   }
 
   @Test
+  void aLockThatWasReportedUnderAnEarlierRecordProvesNothing() {
+    staff("locked");
+    List<String> all = List.of("ada", "bo", "cy");
+    Asked asked = ask(change().revoke("bo"), "");
+    RequestBench bench = submit(asked, Mishap.NONE);
+    DEVICES.forEach(device -> reportLock(bench, device, ring.sequence() - 1, all));
+    all.forEach(name -> approve(bench, asked, name));
+    assertThat(bench.attempts()).isZero();
+
+    // The last record has replaced the card of cy.
+    DEVICES.forEach(device -> reportLock(bench, device, ring.sequence(), List.of("ada", "bo")));
+    bench.tick(Duration.ZERO);
+    assertThat(missing(bench)).contains("key main would be lost");
+
+    DEVICES.forEach(device -> reportLock(bench, device, ring.sequence(), all));
+    bench.tick(Duration.ZERO);
+    assertThat(bench.attempts()).isOne();
+  }
+
+  @Test
   void anOlderRingWaitsForNoProofAndAdmitsNoNewRequestVersion() {
     people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
     Asked losing = ask(change().revoke("bo"), "swa");
@@ -376,18 +396,8 @@ class SurvivalGateIT {
   private RequestBench submit(Asked asked, Mishap mishap, String... approvers) {
     RequestBench bench = new RequestBench(made);
     if (ring.policy().custody().isLocked("main")) {
-      for (String device : DEVICES) {
-        LockState lock =
-            new LockState(
-                "main",
-                LockState.LOCKED,
-                2,
-                Keepers.of(ring, "main", device).names(),
-                Octets.EMPTY,
-                "",
-                "");
-        bench.locks = bench.locks.with(device, new DeviceProtocol.Locks(List.of(lock)), ring);
-      }
+      DEVICES.forEach(device ->
+          reportLock(bench, device, ring.sequence(), Keepers.of(ring, "main", device).names()));
     }
     bench.feed(
         new RequestInput.Submitted(asked.signed(), Optional.of(asked.document()), List.of()));
@@ -398,6 +408,12 @@ class SurvivalGateIT {
       }
     }
     return bench;
+  }
+
+  private static void reportLock(
+      RequestBench bench, String device, long record, List<String> cards) {
+    var lock = new LockState("main", LockState.LOCKED, 2, cards, Octets.EMPTY, "", "");
+    bench.reportLocks(device, record, List.of(lock));
   }
 
   private void approve(RequestBench bench, Asked asked, String name) {

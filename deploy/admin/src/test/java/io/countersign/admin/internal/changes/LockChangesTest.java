@@ -113,7 +113,7 @@ class LockChangesTest {
     return LossCheck.of(
         ring,
         after,
-        new SurvivalEvidence(up, locks, SurvivalEvidence.NONE.cards()),
+        new SurvivalEvidence(up, locks, Set.of(), SurvivalEvidence.NONE.cards()),
         Set.of(losing));
   }
 
