@@ -190,7 +190,10 @@ public final class ProbeTracker {
     servers.put(device, new Health.Server(monotonicClock.instant(), state));
   }
 
-  /** Stores a device's report of its locked shares. */
+  /**
+   * Stores a device's report of its locked shares. The report names no record, so it counts as made
+   * under that of the device's last reply to a probe.
+   */
   public void locksReported(String device, DeviceProtocol.Locks report) {
     Health.Device known = devices.get(device);
     locks = locks.with(device, known == null ? -1 : known.state().ring(), report, ring);

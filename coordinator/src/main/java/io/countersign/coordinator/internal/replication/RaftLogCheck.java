@@ -35,8 +35,8 @@ final class RaftLogCheck {
   /** A file of the log, and the indices that its name allows. */
   private record Segment(Path file, LogSegmentStartEnd indices) {
     /**
-     * Returns empty for any other file. The open segment is parsed as a closed one without an end,
-     * because Ratis's parser deletes an open one that is empty, as it is just after its creation.
+     * Parses a file's name, and returns empty if it is no segment's. The open segment is parsed as
+     * a closed one without an end, because Ratis's parser deletes an open one that is still empty.
      */
     static Optional<Segment> of(Path file) {
       String name = String.valueOf(file.getFileName());

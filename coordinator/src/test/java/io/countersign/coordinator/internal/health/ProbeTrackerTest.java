@@ -8,6 +8,7 @@ import io.countersign.coordinator.Rings;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests how {@link ProbeTracker} counts probe replies. */
@@ -30,6 +31,18 @@ class ProbeTrackerTest {
   @Test
   void oneThatStaysDisarmedIsNotHeardWithoutEnd() {
     assertThat(heard(armed.withoutKeys(), 100)).isEqualTo(ProbeTracker.ARMING_ANSWERS + 1);
+  }
+
+  @Test
+  void aReportOfLocksCountsForTheRecordOfTheReplyBeforeIt() {
+    var report = new DeviceProtocol.Locks(List.of());
+    answers.locksReported(DEVICE, report);
+    assertThat(heard(armed, 1)).isOne();
+    assertThat(answers.health().locks().olderThan(armed.ring())).containsExactly(DEVICE);
+
+    answers.locksReported(DEVICE, report);
+    assertThat(answers.health().locks().olderThan(armed.ring())).isEmpty();
+    assertThat(answers.health().locks().olderThan(armed.ring() + 1)).containsExactly(DEVICE);
   }
 
   private int heard(DeviceProtocol.DeviceState state, int times) {
