@@ -4,7 +4,7 @@
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/../lib.sh"
 here=$root/deploy/acceptance/benchmarks
-[ $# -gt 0 ] || set -- release coordinators load peers service acme formats fetch
+[ $# -gt 0 ] || set -- release coordinators load peers service acme formats fetch indexes
 
 load() {
   "$countersign" up --machines --wait 600 &&
@@ -15,7 +15,7 @@ measure() {
   case $1 in
     release) bash "$here/ci-list.sh" && TYPE=rsa FILES=1000 WARM=100 bash "$here/ci-list.sh" ;;
     load) load ;;
-    coordinators | peers | fetch) bash "$here/$1.sh" ;;
+    coordinators | peers | fetch | indexes) bash "$here/$1.sh" ;;
     service) ROUNDS=3 bash "$here/service.sh" ;;
     acme) CERTIFICATES=600 bash "$here/acme.sh" ;;
     formats) MIB=1024 bash "$here/formats.sh" ;;
