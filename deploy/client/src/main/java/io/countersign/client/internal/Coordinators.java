@@ -34,7 +34,6 @@ public final class Coordinators {
   private static final List<String> TRY_NEXT = List.of("standby", "timeout", "journal-unwritable");
 
   private volatile List<CoordinatorConnection> connections;
-  private volatile int current;
   private volatile Optional<Patience> patience = Optional.empty();
   private final Need need;
 
@@ -44,7 +43,6 @@ public final class Coordinators {
     T on(CoordinatorConnection connection) throws InterruptedException;
   }
 
-  /** Begins after those that were passed over, because a lost site costs a whole timeout. */
   public Coordinators(List<CoordinatorConnection> connections) {
     this(connections, Need.REQUIRED);
   }
@@ -52,8 +50,6 @@ public final class Coordinators {
   private Coordinators(List<CoordinatorConnection> connections, Need need) {
     this.need = need;
     this.connections = List.copyOf(connections);
-    this.current =
-        (int) connections.stream().takeWhile(CoordinatorConnection::wasPassedOver).count();
   }
 
   public List<CoordinatorConnection> connections() {
@@ -109,7 +105,7 @@ public final class Coordinators {
         patience.ifPresent(Patience::answered);
         return answer;
       } catch (ClientException e) {
-        if (all.get(current % all.size()).isOfLaptopBetweenMeetings()) {
+        if (all.get(firstToTry(all)).isOfLaptopBetweenMeetings()) {
           tries.ifPresent(ended -> ended.giveUp(e));
           throw e;
         }
@@ -126,7 +122,7 @@ public final class Coordinators {
   private <T> T round(List<CoordinatorConnection> all, Call<T> call, Optional<Patience.Tries> tries)
       throws InterruptedException {
     int count = all.size();
-    int first = current % count;
+    int first = firstToTry(all);
     ClientException answer = null;
     for (int tried = 1; ; tried++) {
       int index = (first + tried - 1) % count;
@@ -144,7 +140,6 @@ public final class Coordinators {
           throw e;
         }
         all.get(index).setPassedOver(true);
-        current = (index + 1) % count;
         tries.ifPresent(Patience.Tries::failed);
         // The error of the one that serves says more than that another stands by.
         boolean saysMore = answer == null || !e.code().equals("standby");
@@ -154,6 +149,14 @@ public final class Coordinators {
         }
       }
     }
+  }
+
+  /**
+   * Skips those that any client over the same sockets has passed over, because a lost site costs a
+   * whole timeout. If all were passed over, it returns the first.
+   */
+  private static int firstToTry(List<CoordinatorConnection> all) {
+    return (int) all.stream().takeWhile(CoordinatorConnection::wasPassedOver).count() % all.size();
   }
 
   /** Returns true if another coordinator may serve the call that failed so. */
