@@ -1,11 +1,16 @@
 #!/usr/bin/env bash
-# Measures every figure of docs/operate/performance.md in one run, which takes 15 to 35 minutes on two cores. Run nothing else meanwhile.
+# Measures every figure of docs/operate/performance.md in one run, which takes about 40 minutes on two cores. Run nothing else meanwhile.
 # Arguments are parts (default: all). Needs what the scripts that it calls need. The part 'load' writes docs/images/load.svg.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/../lib.sh"
 here=$root/deploy/acceptance/benchmarks
 [ $# -gt 0 ] || set -- release coordinators load peers service acme formats fetch indexes
 
+release() {
+  bash "$here/ci-list.sh" &&
+    TYPE=rsa FILES=1000 WARM=100 bash "$here/ci-list.sh" &&
+    FILES=20 BYTES=50000000 WARM=2 bash "$here/ci-list.sh"
+}
 load() {
   "$countersign" up --machines --wait 600 &&
     "$countersign" lab bench --only cost,single,batch --rounds 1 --warm-up 1200 --count 300 --seconds 10 --plot "$work/load.svg" &&
@@ -13,7 +18,7 @@ load() {
 }
 measure() {
   case $1 in
-    release) bash "$here/ci-list.sh" && TYPE=rsa FILES=1000 WARM=100 bash "$here/ci-list.sh" ;;
+    release) release ;;
     load) load ;;
     coordinators | peers | fetch | indexes) bash "$here/$1.sh" ;;
     service) ROUNDS=3 bash "$here/service.sh" ;;
