@@ -152,8 +152,9 @@ public final class Coordinators {
   }
 
   /**
-   * Skips those that any client over the same sockets has passed over, because a lost site costs a
-   * whole timeout. If all were passed over, it returns the first.
+   * Returns the index of the first coordinator that no client over the same sockets has passed
+   * over, or 0 if there is none. The others are tried last, because a lost site costs a whole
+   * timeout.
    */
   private static int firstToTry(List<CoordinatorConnection> all) {
     return (int) all.stream().takeWhile(CoordinatorConnection::wasPassedOver).count() % all.size();
